@@ -91,5 +91,7 @@ GREY_REPLACES int fdatasync(int file) {
 
 GREY_REPLACES int sync_file_range(int file, off64_t offset, off64_t size, unsigned flags) {
   static const auto real = next<decltype(::sync_file_range)>("sync_file_range");
-  return sync_fails(file) ? -1 : real(file, offset, size, flags);
+  // Without flags the kernel does not go to the disk. RocksDB asks so, of each new file, whether
+  // the call exists, and aborts at an error that no kernel gives.
+  return flags != 0 && sync_fails(file) ? -1 : real(file, offset, size, flags);
 }
