@@ -249,6 +249,7 @@ void Connection::launch_send() {
     launch_quiet(entry, slot_send, static_cast<int>(send_.unsent_bytes()));
   }
   sending_ = true;
+  loop().ring().note_send(send_.unsent_bytes());
 }
 
 void Connection::sent(int result) {

@@ -1,5 +1,6 @@
 #include "transport/uring/loop.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -116,17 +117,37 @@ bool Loop::run_deferred() {
 }
 
 void Loop::sleep_or_poll(bool work_left) {
-  Duration limit = Duration::max();
-  clock_.begin_callback();  // all that has run took its time
-  if (!timers_.empty()) limit = timers_.top_time() - clock_.now();
-  if (work_left || limit <= Duration::zero()) {
-    ring_->submit_and_poll();
-  } else if (mailbox_.fall_asleep(*ring_)) {
-    ring_->submit_and_wait(limit);
-    mailbox_.wake_up();
-  } else {
-    ring_->submit_and_poll();
+  const MonotonicTime due = timers_.empty() ? never : timers_.top_time();
+  if (work_left || time_until(due) == Duration::zero() || !mailbox_.fall_asleep(*ring_)) {
+    return ring_->submit_and_poll();
   }
+  if (!busy_poll_.is_worth_it() || !look_out(due)) ring_->submit_and_wait(time_until(due));
+  mailbox_.wake_up();
+}
+
+Duration Loop::time_until(MonotonicTime due) {
+  if (due == never) return Duration::max();
+  clock_.begin_callback();  // all that has run took its time
+  return std::max(due - clock_.now(), Duration::zero());
+}
+
+/// Submits, and waits for a moment without sleeping. True if there are completions.
+bool Loop::look_out(MonotonicTime due) {
+  ring_->submit_and_poll();
+  if (ring_->has_completions()) {  // which says nothing about what waiting is worth
+    ring_->collect_rest();
+    return true;
+  }
+  clock_.begin_callback();
+  const MonotonicTime end = std::min(due, clock_.now() + BusyPoll::length);
+  while (time_until(end) > Duration::zero()) {
+    ring_->collect_rest();
+    if (!ring_->has_completions()) continue;
+    busy_poll_.succeeded();
+    return true;
+  }
+  busy_poll_.was_in_vain();
+  return false;
 }
 
 void Loop::adopt(Resource& resource) {

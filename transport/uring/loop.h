@@ -3,7 +3,8 @@
 //
 // A turn: tasks from other threads, due timers, posted tasks and sockets that asked for service
 // (until none is left, within bounds), then one system call that submits everything these prepared
-// and sleeps until the next completion or timer, then the completions.
+// and sleeps until the next completion or timer, then the completions. Where
+// these tend to come at once, it looks out for them before it sleeps (busy_poll.h).
 #pragma once
 #include <atomic>
 #include <memory>
@@ -15,6 +16,7 @@
 #include "transport/timed_heap.h"
 #include "transport/uring/buffer_ring.h"
 #include "transport/uring/buffer_waiters.h"
+#include "transport/uring/busy_poll.h"
 #include "transport/uring/counters.h"
 #include "transport/uring/mailbox.h"
 #include "transport/uring/ring.h"
@@ -69,12 +71,15 @@ class Loop {
   void run_due_timers();
   bool run_deferred();
   void sleep_or_poll(bool work_left);
+  Duration time_until(MonotonicTime due);
+  bool look_out(MonotonicTime due);
 
   Options options_;
   Counters counters_;
   CallbackClock clock_;
   TimedHeap<Task> timers_;
   Mailbox mailbox_;
+  BusyPoll busy_poll_;
   // The ring goes before the buffers that are registered with it.
   std::unique_ptr<BufferRing> buffers_;
   std::unique_ptr<Ring> ring_;

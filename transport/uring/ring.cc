@@ -122,9 +122,25 @@ void Ring::launch_quiet(io_uring_sqe* entry, Target& target, unsigned slot, int 
   ++in_flight_;
 }
 
+void Ring::note_send(std::size_t bytes) {
+  constexpr std::size_t bytes_max = 256u << 10;  // half of a small second-level cache
+  unsubmitted_bytes_ += bytes;
+  if (unsubmitted_bytes_ < bytes_max) return;
+  unsubmitted_bytes_ = 0;
+  ++counters_.syscalls;
+  // Not io_uring_submit(), which lets the kernel receive, too: the buffers that have just come back
+  // would go to the same streams again and again, past all that wait for one.
+  io_uring_sq& queue = ring_.sq;
+  queue.sqe_head = queue.sqe_tail;
+  io_uring_smp_store_release(queue.ktail, queue.sqe_tail);
+  // What it does not take stays queued.
+  io_uring_enter(static_cast<unsigned>(ring_.ring_fd), io_uring_sq_ready(&ring_), 0, 0, nullptr);
+}
+
 // The results of the two calls below are of no interest: ETIME and EINTR are ordinary ends of a
 // sleep, and after EAGAIN or EBUSY the entries stay queued for the next turn.
 void Ring::submit_and_wait(Duration limit) {
+  unsubmitted_bytes_ = 0;
   ++counters_.syscalls;
   io_uring_cqe* first = nullptr;
   if (limit == Duration::max()) {
@@ -154,6 +170,7 @@ void Ring::collect_rest() {
 }
 
 void Ring::submit_and_poll() {
+  unsubmitted_bytes_ = 0;
   ++counters_.syscalls;
   io_uring_submit_and_get_events(&ring_);
 }

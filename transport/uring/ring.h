@@ -51,10 +51,16 @@ class Ring {
   std::uint64_t quiet_launched() const noexcept { return first_quiet_ + quiet_.size(); }
   std::uint64_t quiet_submitted() const noexcept { return quiet_submitted_; }
 
+  /// A send of so many bytes has been launched. When they add up they are submitted at once: the
+  /// kernel then copies them out of the processor's cache, and the peer need not wait for the rest.
+  void note_send(std::size_t bytes);
+
   /// Submits, then sleeps until a completion or for at most `limit` (never: no limit).
   void submit_and_wait(Duration limit);
   /// Submits and lets the kernel post what has completed, without sleeping.
   void submit_and_poll();
+  /// Lets the kernel post what has completed since; no system call if there is nothing.
+  void collect_rest();
   /// Hands the completions that are there to their targets, each a callback to `clock`. Once a
   /// target is preferred it may leave some, where a stream brings much.
   void reap(CallbackClock& clock);
@@ -83,7 +89,6 @@ class Ring {
   };
 
   explicit Ring(Counters& counters) : counters_(counters) {}
-  void collect_rest();
   void hand_out(const io_uring_cqe& completion, CallbackClock& clock);
   void hand_out_preferred(unsigned count, CallbackClock& clock);
   void collect_failures();
@@ -92,6 +97,7 @@ class Ring {
   Counters& counters_;
   io_uring ring_{};
   std::size_t in_flight_ = 0;
+  std::size_t unsubmitted_bytes_ = 0;
   Unanswered unanswered_;
   std::vector<Quiet> quiet_;
   std::uint64_t first_quiet_ = 0;  // the number of its first

@@ -441,6 +441,36 @@ TEST(Uring, StopBeforeRunReturnsAtOnce) {
   EXPECT_FALSE(ran);
 }
 
+// Sends of this size are submitted in the middle of a turn. If the kernel received then, too, those
+// who have buffers would get them again before any who wait.
+TEST(Uring, LargeMessagesOfMoreStreamsThanBuffersTakeTurns) {
+  Options options;
+  options.buffers.count = 16;
+  World world(options);
+  constexpr std::size_t connections = 100;
+  const SharedBytes message(Bytes(32u << 10, 'm'));
+  const auto send_back = [&](Peer& peer) {
+    peer.then = [&, begun = peer.sent]() mutable {
+      if (peer.closed || peer.received.size() < message.size() || peer.sent < begun) return;
+      peer.received.clear();
+      ++begun;
+      peer.stream->send(shared_batch(message));
+    };
+    peer.then_sent = [&](SendBatch) { peer.then(); };
+  };
+  world.on_server = send_back;
+  for (std::size_t i = 0; i < connections; ++i) world.connect(send_back);
+  bool has_begun = false;
+  ASSERT_TRUE(world.run_until([&] {
+    if (world.clients.size() < connections || world.servers.size() < connections) return false;
+    if (!std::exchange(has_begun, true)) {
+      for (const auto& client : world.clients) client->on_receive(message.view());
+    }
+    return std::ranges::any_of(world.clients, [](const auto& peer) { return peer->sent >= 100; });
+  }));
+  for (const auto& client : world.clients) ASSERT_GE(client->sent, 50);
+}
+
 TEST(Uring, ManyConnectionsShareASystemCall) {
   World world;
   constexpr int connections = 50;
