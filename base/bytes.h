@@ -23,9 +23,19 @@ inline char* resize_for_overwrite(Bytes& bytes, std::size_t size) {
 class SharedBytes {
  public:
   SharedBytes() = default;
-  explicit SharedBytes(Bytes bytes)
-      : owner_(std::make_shared<const Bytes>(std::move(bytes))), view_(*owner_) {}
-  static SharedBytes copy_of(ByteView view) { return SharedBytes(Bytes(view)); }
+  explicit SharedBytes(Bytes bytes) {
+    auto owner = std::make_shared<const Bytes>(std::move(bytes));
+    view_ = *owner;
+    owner_ = std::move(owner);
+  }
+  /// One allocation, for the bytes and the count of their owners.
+  static SharedBytes copy_of(ByteView view) {
+    auto owner = std::make_shared_for_overwrite<char[]>(view.size());
+    SharedBytes copy;
+    copy.view_ = {owner.get(), view.copy(owner.get(), view.size())};
+    copy.owner_ = std::move(owner);
+    return copy;
+  }
   /// Keeps `part`, a view into `whole` unless that is empty, beyond the life of what it views:
   /// without a copy if it is most of `whole`, whose bytes then live as long as the part does.
   static SharedBytes keep(ByteView part, const SharedBytes& whole) {
@@ -41,10 +51,10 @@ class SharedBytes {
   ByteView view() const noexcept { return owner_ ? view_ : ByteView(); }
   std::size_t size() const noexcept { return view().size(); }
   bool empty() const noexcept { return size() == 0; }
-  const std::shared_ptr<const Bytes>& owner() const noexcept { return owner_; }
+  const std::shared_ptr<const void>& owner() const noexcept { return owner_; }
 
  private:
-  std::shared_ptr<const Bytes> owner_;
+  std::shared_ptr<const void> owner_;
   ByteView view_;  // means nothing without an owner: moving leaves it behind
 };
 

@@ -133,7 +133,7 @@ TEST_P(Conformance, AStreamMayBeDestroyedInsideEachOfItsCallbacks) {
 
 TEST_P(Conformance, BatchesInFlightLiveUntilTheKernelIsDoneWithThemAndNoLonger) {
   SharedBytes shared(noise(1 << 20, 3));
-  const std::weak_ptr<const Bytes> watch = shared.owner();
+  const std::weak_ptr<const void> watch = shared.owner();
   Scene scene(GetParam());
   Recorder& client = scene.connect(scene.listen());
   Recorder& server = scene.last_accepted();
