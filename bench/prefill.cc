@@ -101,7 +101,7 @@ class NodeFill {
     const cluster::KeyName name = name_of(place.number, place.token);
     Bytes key = cluster::record_storage_key(name);
     Bytes sealed = cluster::seal_record(name, key, record).first;
-    batch.put(std::move(key), std::move(sealed));
+    batch.put(key, std::move(sealed));
   }
 
   const Prefill& what_;

@@ -19,33 +19,9 @@
 
 #include "base/bytes.h"
 #include "base/error.h"
+#include "storage/write_batch.h"
 
 namespace grey::storage {
-
-/// Changes applied together or not at all. Later changes of the same key win.
-class WriteBatch {
- public:
-  struct Change {
-    Bytes key;
-    std::optional<Bytes> value;  // none: delete
-  };
-  void put(Bytes key, Bytes value) {
-    bytes_ += key.size() + value.size();
-    changes_.push_back({std::move(key), std::move(value)});
-  }
-  void remove(Bytes key) {
-    bytes_ += key.size();
-    changes_.push_back({std::move(key), std::nullopt});
-  }
-  bool empty() const noexcept { return changes_.empty(); }
-  std::size_t size_bytes() const noexcept { return bytes_; }
-  const std::vector<Change>& changes() const noexcept { return changes_; }
-  std::vector<Change>& changes() noexcept { return changes_; }
-
- private:
-  std::vector<Change> changes_;
-  std::size_t bytes_ = 0;
-};
 
 enum class Durability : std::uint8_t {
   sync,     // completion means: on stable storage

@@ -43,7 +43,7 @@ class IndexScan : public testing::Test {
   }
   void commit(Bytes key, Bytes value) {
     storage::WriteBatch batch;
-    batch.put(std::move(key), std::move(value));
+    batch.put(key, std::move(value));
     bool done = false;
     engine_.commit(std::move(batch), storage::Durability::sync, [&](const Status& status) {
       EXPECT_TRUE(status.has_value());

@@ -20,7 +20,7 @@ void write(const Life& life, std::uint64_t nonce, storage::WriteBatch& batch) {
   Bytes value(storage::record_frame_bytes, '\0');
   append_be(value, nonce);
   storage::seal_record_in_place(format_version, key, value);
-  batch.put(std::move(key), std::move(value));
+  batch.put(key, std::move(value));
 }
 
 }  // namespace

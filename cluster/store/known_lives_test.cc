@@ -24,8 +24,8 @@ class KnownLivesTest : public testing::Test {
   }
   void apply(const storage::WriteBatch& batch) {
     for (const auto& change : batch.changes()) {
-      disk_.erase(change.key);
-      if (change.value) disk_[change.key] = *change.value;
+      disk_.erase(Bytes(change.key));
+      if (change.value) disk_[Bytes(change.key)] = *change.value;
     }
   }
 

@@ -72,7 +72,7 @@ void MemoryEngine::put_large(Bytes key, ValueJob make, CommitCallback done) {
   run_after(ahead,
             [this, key = std::move(key), make = std::move(make), done = std::move(done)]() mutable {
               WriteBatch batch;
-              batch.put(std::move(key), make().joined());
+              batch.put(key, make().joined());
               commit(std::move(batch), Durability::sync, std::move(done));
             });
 }
@@ -202,8 +202,10 @@ void MemoryEngine::scan(ByteView first, ByteView last, std::size_t entries_max,
 
 class MemoryEngine::JobReader final : public BlockingReader {
  public:
-  JobReader(MemoryDisk& disk, MemoryDisk::Sequence at) : disk_(disk), at_(at) {}
+  JobReader(MemoryDisk& disk, MemoryDisk::Sequence at, EngineCounters& counters)
+      : disk_(disk), at_(at), counters_(counters) {}
   Result<std::optional<Bytes>> get(ByteView key) override {
+    ++counters_.gets;
     const Bytes* found = disk_.map_.find(Bytes(key), at_);
     if (found == nullptr) return std::nullopt;
     Bytes value = *found;
@@ -220,6 +222,7 @@ class MemoryEngine::JobReader final : public BlockingReader {
  private:
   MemoryDisk& disk_;
   const MemoryDisk::Sequence at_;
+  EngineCounters& counters_;
 };
 
 // The whole job at one moment between the call and its completion.
@@ -227,7 +230,7 @@ void MemoryEngine::run(ReadJob job, JobCallback done) {
   read<Result<Bytes>>(
       nullptr,
       [this, job = std::move(job)](MemoryDisk::Sequence at) mutable {
-        JobReader reader(disk_, at);
+        JobReader reader(disk_, at, counters_);
         return job(reader);
       },
       [done = std::move(done)](Result<Result<Bytes>> result) mutable {

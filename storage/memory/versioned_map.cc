@@ -15,16 +15,17 @@ std::size_t VersionedMap::charge(const Map::value_type& entry) {
   return entry.first.size() + versions.back().value->size();
 }
 
-void VersionedMap::apply(WriteBatch batch, Sequence sequence) {
+void VersionedMap::apply(const WriteBatch& batch, Sequence sequence) {
   GREY_CHECK(sequence > floor_ && (journal_.empty() || sequence > journal_.back().sequence));
-  for (auto& change : batch.changes()) {
-    const auto where = map_.try_emplace(std::move(change.key)).first;
+  for (const auto& change : batch.changes()) {
+    std::optional<Bytes> value(change.value);
+    const auto where = map_.try_emplace(Bytes(change.key)).first;
     auto& versions = where->second;
     size_bytes_ -= charge(*where);
     if (!versions.empty() && versions.back().sequence == sequence) {
-      versions.back().value = std::move(change.value);
+      versions.back().value = std::move(value);
     } else {
-      versions.push_back({sequence, std::move(change.value)});
+      versions.push_back({sequence, std::move(value)});
       journal_.push_back({sequence, where});
     }
     size_bytes_ += charge(*where);

@@ -27,7 +27,7 @@ class VersionedMap {
   VersionedMap(const VersionedMap& other);
 
   /// Applies `batch` as `sequence`, which is above every earlier one.
-  void apply(WriteBatch batch, Sequence sequence);
+  void apply(const WriteBatch& batch, Sequence sequence);
   /// Takes back everything above `sequence`, which is not below the floor.
   void rollback(Sequence sequence);
   /// Promises that nobody reads below `floor` or rolls back beyond it. Never goes down.

@@ -10,9 +10,9 @@ namespace {
 WriteBatch one(Bytes key, std::optional<Bytes> value) {
   WriteBatch batch;
   if (value) {
-    batch.put(std::move(key), *std::move(value));
+    batch.put(key, *std::move(value));
   } else {
-    batch.remove(std::move(key));
+    batch.remove(key);
   }
   return batch;
 }

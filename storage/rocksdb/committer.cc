@@ -60,8 +60,9 @@ Committer::~Committer() {
 }
 
 void Committer::commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, CommitCallback done) {
-  for (auto& change : batch.changes()) {
-    if (change.value && is_marked(*change.value)) change.value = store_marked(*change.value);
+  for (std::size_t i = 0; i < batch.changes().size(); ++i) {
+    const auto value = batch.changes()[i].value;
+    if (value && is_marked(*value)) batch.replace_value(i, store_marked(*value));
   }
   mailbox->expect();
   enqueue({std::move(batch), std::move(mailbox), std::move(done), {}});
@@ -69,7 +70,7 @@ void Committer::commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, Commi
 
 Status Committer::commit_reference(Bytes key, Bytes stored) {
   WriteBatch batch;
-  batch.put(std::move(key), std::move(stored));
+  batch.put(key, std::move(stored));
   return commit_and_wait(std::move(batch), {});
 }
 
@@ -226,12 +227,12 @@ void Committer::refuse_growth() {
 void Committer::drop_replaced(Entry& entry) {
   WriteBatch left;
   for (std::size_t i = 0; i < entry.expected.size(); ++i) {
-    auto& change = entry.batch.changes()[i];
+    const auto& change = entry.batch.changes()[i];
     rocksdb::PinnableSlice stored;
     const auto found = to_.database.Get(rocksdb::ReadOptions(), to_.database.DefaultColumnFamily(),
                                         change.key, &stored);
     if (found.ok() && stored == rocksdb::Slice(entry.expected[i])) {
-      left.put(std::move(change.key), *std::move(change.value));
+      left.put(change.key, Bytes(*change.value));
     }
   }
   entry.batch = std::move(left);
@@ -341,7 +342,7 @@ void Committer::keep_journal_short() {
 
 void Committer::release_files(const WriteBatch& applied) {
   if (to_.values.empty()) return;
-  for (const auto& change : applied.changes()) to_.values.note_replaced(change.key);
+  for (const auto& change : applied.changes()) to_.values.note_replaced(Bytes(change.key));
 }
 
 void Committer::count_group() {

@@ -4,12 +4,13 @@
 #include <new>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 
 namespace grey::storage {
 namespace {
 
 constexpr std::size_t number_bytes = sizeof(std::uint64_t);
-constexpr std::size_t cache_line_bytes = 64;
+constexpr std::size_t other_first_bytes = 255;
 
 // Shorter ones as if zeros followed: those that differ are in their order all the same.
 std::uint64_t head_of(const rocksdb::Slice& bytes) noexcept {
@@ -54,13 +55,14 @@ MemtableEntry* MemtableEntry::make(char* memory, int levels) noexcept {
 MemtableLists::MemtableLists(char hashed_after, int bits)
     : hashed_after_(static_cast<std::uint8_t>(hashed_after)),
       bits_(bits),
-      lists_((std::size_t{1} << bits) + 2),
+      lists_((std::size_t{1} << bits) + other_first_bytes),
       in_use_(lists_.size() / 64 + 1) {}
 
 std::size_t MemtableLists::list_of(std::uint64_t head) const noexcept {
   const std::uint64_t first_byte = head >> 56;
-  if (first_byte != hashed_after_) return first_byte < hashed_after_ ? 0 : lists_.size() - 1;
-  return 1 + ((head << 8 >> 8) >> (56 - bits_));
+  if (first_byte < hashed_after_) return first_byte;
+  if (first_byte > hashed_after_) return first_byte - 1 + (std::size_t{1} << bits_);
+  return first_byte + ((head << 8 >> 8) >> (56 - bits_));
 }
 
 // What links to the first key whose first version is not before `key`: on level 0, and on each

@@ -79,7 +79,9 @@ class MemtableEntry {
 
 class MemtableLists {
  public:
-  /// Keys that begin with `hashed_after`, and then a hash, get 2^bits lists. All others: two.
+  /// Keys that begin with `hashed_after`, and then a hash, get 2^bits lists. All others get one for
+  /// each first byte: a kind of key that is mostly looked for in vain is not looked for among
+  /// another.
   MemtableLists(char hashed_after, int bits);
 
   /// Has the processor fetch what insert() will look at for these keys (without numbers): all at

@@ -65,7 +65,7 @@ struct Source {
   }
 };
 
-Result<std::optional<Bytes>> read_one(const Source& from, const Bytes& key,
+Result<std::optional<Bytes>> read_one(const Source& from, ByteView key,
                                       const SnapshotPointer& snapshot) {
   const ValueFiles::Lease files = from.values.lease();
   Bytes stored;
@@ -120,19 +120,38 @@ std::size_t size_of(const Result<ScanPage>& result) {
 
 std::size_t size_of(const Result<Bytes>& result) { return result ? result->size() : 0; }
 
-class JobReader final : public BlockingReader {
+/// Waits for what has been answered and is not in RocksDB yet, as far as it is looked at.
+class Reader final : public BlockingReader {
  public:
-  explicit JobReader(const Source& from) : from_(from) {}
+  Reader(const Source& from, Committer& committer, SnapshotPointer snapshot)
+      : from_(from), committer_(committer), snapshot_(std::move(snapshot)) {}
   Result<std::optional<Bytes>> get(ByteView key) override {
-    return read_one(from_, Bytes(key), nullptr);
+    ++gets_;
+    if (!make_readable(key)) return std::unexpected(readable_.error());
+    return read_one(from_, key, snapshot_);
   }
   Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
                         std::size_t bytes_max) override {
-    return read_page(from_, {Bytes(first), Bytes(last), entries_max, bytes_max}, nullptr);
+    if (!make_readable(std::nullopt)) return std::unexpected(readable_.error());
+    return read_page(from_, {Bytes(first), Bytes(last), entries_max, bytes_max}, snapshot_);
   }
+  /// Fails if RocksDB has refused something that was to be read.
+  const Status& readable() const noexcept { return readable_; }
+  std::uint64_t gets() const noexcept { return gets_; }
 
  private:
+  bool make_readable(std::optional<ByteView> key) {
+    if (readable_ && !has_all_) readable_ = committer_.make_readable(key);
+    has_all_ = has_all_ || !key;
+    return readable_.has_value();
+  }
+
   const Source& from_;
+  Committer& committer_;
+  const SnapshotPointer snapshot_;
+  Status readable_;
+  bool has_all_ = false;
+  std::uint64_t gets_ = 0;
 };
 
 // An environment for RocksDB whose failures are noted in `health`.
@@ -214,28 +233,21 @@ class RocksDbEngine::Port final : public Engine {
     });
   }
   void get(ByteView key, const Snapshot* snapshot, GetCallback done) override {
-    ++counters_.gets;
     read<std::optional<Bytes>>(
-        std::move(done),
-        [key = Bytes(key), handle = handle_of(snapshot)](const Source& from) mutable {
-          return read_one(from, key, std::exchange(handle, nullptr));
-        },
-        Bytes(key));
+        std::move(done), snapshot,
+        [key = Bytes(key)](BlockingReader& reader) { return reader.get(key); });
   }
   void scan(ByteView first, ByteView last, std::size_t entries_max, std::size_t bytes_max,
             const Snapshot* snapshot, ScanCallback done) override {
     ++counters_.scans;
-    read<ScanPage>(std::move(done),
-                   [range = Range{Bytes(first), Bytes(last), entries_max, bytes_max},
-                    handle = handle_of(snapshot)](const Source& from) mutable {
-                     return read_page(from, range, std::exchange(handle, nullptr));
-                   });
+    read<ScanPage>(
+        std::move(done), snapshot,
+        [first = Bytes(first), last = Bytes(last), entries_max, bytes_max](BlockingReader& reader) {
+          return reader.scan(first, last, entries_max, bytes_max);
+        });
   }
   void run(ReadJob job, JobCallback done) override {
-    read<Bytes>(std::move(done), [job = std::move(job)](const Source& from) mutable {
-      JobReader reader(from);
-      return job(reader);
-    });
+    read<Bytes>(std::move(done), nullptr, std::move(job));
   }
   std::unique_ptr<Snapshot> snapshot() override {
     // A moment; what RocksDB refuses cannot be in it.
@@ -247,11 +259,9 @@ class RocksDbEngine::Port final : public Engine {
   EngineCounters counters() const override { return counters_; }
 
  private:
-  /// `only`: the one key that is looked at, if that is so.
   template <typename R>
-  void read(std::move_only_function<void(Result<R>)> done,
-            std::move_only_function<Result<R>(const Source&)> look,
-            std::optional<Bytes> only = std::nullopt);
+  void read(std::move_only_function<void(Result<R>)> done, const Snapshot* snapshot,
+            std::move_only_function<Result<R>(BlockingReader&)> look);
 
   Parts& parts_;
   const std::shared_ptr<Mailbox> mailbox_;
@@ -260,29 +270,33 @@ class RocksDbEngine::Port final : public Engine {
 
 template <typename R>
 void RocksDbEngine::Port::read(std::move_only_function<void(Result<R>)> done,
-                               std::move_only_function<Result<R>(const Source&)> look,
-                               std::optional<Bytes> only) {
+                               const Snapshot* snapshot,
+                               std::move_only_function<Result<R>(BlockingReader&)> look) {
   Result<R> refusal = fail(ErrorCode::overloaded, "too many reads are queued");
   const auto fatal = parts_.health->fatal();
   const bool sync_failed = fatal && fatal->code == ErrorCode::sync_failed;
   if (!sync_failed && !parts_.readers->full()) {
     const Source from{*parts_.database, *parts_.values, *parts_.files};
-    return parts_.readers->submit(mailbox_, [from, &committer = *parts_.committer,
-                                             only = std::move(only), done = std::move(done),
-                                             look = std::move(look)]() mutable {
-      Result<R> result = fail(ErrorCode::storage_io);
-      try {
-        const Status readable = committer.make_readable(only);
-        result = readable ? look(from) : std::unexpected(readable.error());
-      } catch (const std::exception& exception) {
-        result = fail(ErrorCode::storage_io, std::string("read: ") + exception.what());
-      }
-      const std::size_t bytes = size_of(result);
-      return ReaderPool::Finished{[done = std::move(done), result = std::move(result)]() mutable {
-                                    done(std::move(result));
-                                  },
-                                  bytes};
-    });
+    return parts_.readers->submit(
+        mailbox_, [this, from, &committer = *parts_.committer, handle = handle_of(snapshot),
+                   done = std::move(done), look = std::move(look)]() mutable {
+          Result<R> result = fail(ErrorCode::storage_io);
+          Reader reader(from, committer, std::move(handle));
+          try {
+            result = look(reader);
+            // Whatever a job has made of that: it says nothing about what is stored.
+            if (!reader.readable()) result = std::unexpected(reader.readable().error());
+          } catch (const std::exception& exception) {
+            result = fail(ErrorCode::storage_io, std::string("read: ") + exception.what());
+          }
+          const std::size_t bytes = size_of(result);
+          return ReaderPool::Finished{[this, gets = reader.gets(), done = std::move(done),
+                                       result = std::move(result)]() mutable {
+                                        counters_.gets += gets;
+                                        done(std::move(result));
+                                      },
+                                      bytes};
+        });
   }
   if (sync_failed) refusal = std::unexpected(*fatal);
   mailbox_->deliver(Task([done = std::move(done), refusal = std::move(refusal)]() mutable {

@@ -181,7 +181,7 @@ bool ValueCleaner::move(std::vector<KeptValue> values) {
         read_kept_value(*to_.database.GetFileSystem(), to_.database.GetName(), *reference);
     // A damaged one stays where it is until its replica has got another.
     if (!stored || stored->size() != reference->value_bytes) continue;
-    batch.put(std::move(value.key), *std::move(stored));
+    batch.put(value.key, *std::move(stored));
     expected.push_back(std::move(value.reference));
     if (batch.size_bytes() < piece_bytes) continue;
     if (!write(std::exchange(batch, {}), std::exchange(expected, {}))) return false;

@@ -336,11 +336,11 @@ TEST_P(EngineConformance, AgreesWithAPlainMapUnderRandomUse) {
       Bytes key = random_bytes(random, random.below(3));
       if (random.chance(0.4)) {
         model.erase(key);
-        batch.remove(std::move(key));
+        batch.remove(key);
       } else {
         const Bytes value = random_bytes(random, random.below(40));
         model[key] = value;
-        batch.put(std::move(key), value);
+        batch.put(key, value);
       }
     }
     ASSERT_TRUE(on().commit(std::move(batch)));

@@ -33,7 +33,7 @@ class EngineHarness {
   }
   Status put(Bytes key, Bytes value) {
     WriteBatch batch;
-    batch.put(std::move(key), std::move(value));
+    batch.put(key, std::move(value));
     return commit(std::move(batch));
   }
   Status put_large(Bytes key, ValueJob make) {
@@ -44,7 +44,7 @@ class EngineHarness {
   }
   Status remove(Bytes key) {
     WriteBatch batch;
-    batch.remove(std::move(key));
+    batch.remove(key);
     return commit(std::move(batch));
   }
   Result<std::optional<Bytes>> get(ByteView key, const Snapshot* snapshot = nullptr) {

@@ -12,6 +12,16 @@ class RocksDbOnLoop : public RocksDbFixture {
     for (int i = 0; i < 10; ++i) ASSERT_EQ(commit(900 + i), ErrorCode::ok);
     ASSERT_GT(loop_writes(), 0);
   }
+  Result<Bytes> get_by_job(Bytes key) {
+    std::optional<Result<Bytes>> result;
+    engine_->run(
+        [key](BlockingReader& reader) {
+          return reader.get(key).value_or("failed").value_or("absent");
+        },
+        [&](Result<Bytes> found) { result = std::move(found); });
+    executor_.run_until([&] { return result.has_value(); });
+    return *result;
+  }
   int loop_writes() const { return loop_files_->writes; }
 
   const std::shared_ptr<LoopWrites> loop_files_;
@@ -36,6 +46,8 @@ TEST_F(RocksDbOnLoop, WhatWasAnsweredIsReadAtOnce) {
     EXPECT_EQ(read("k"), "value " + std::to_string(i));
     change("k", std::nullopt);
     EXPECT_EQ(read("k"), "absent");
+    change("k", "for a job");
+    EXPECT_EQ(get_by_job("k").value_or("refused"), "for a job");
   }
   change("k", "seen");
   std::optional<Result<ScanPage>> page;
@@ -99,6 +111,7 @@ TEST_F(RocksDbOnLoop, WhatRocksDbRefusesIsNotLost) {
   ASSERT_LT(last, 5000);
   EXPECT_EQ(outcomes_.back(), ErrorCode::storage_full);
   EXPECT_TRUE(holds(0)) << "reads go on";
+  EXPECT_EQ(get_by_job("another key").value_or("refused"), "absent") << "as a replica reads";
   disk_->heal();
   for (int i = 0; i < last; ++i) ASSERT_TRUE(holds(i)) << i;
   ASSERT_EQ(reopening(), ErrorCode::ok);
