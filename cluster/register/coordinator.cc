@@ -7,8 +7,6 @@
 
 namespace grey::cluster {
 
-static constexpr std::size_t timers_kept_min = 1024;
-
 static bool is_write(OperationKind kind) {
   return kind == OperationKind::put || kind == OperationKind::remove || kind == OperationKind::cas;
 }
@@ -91,7 +89,6 @@ void Coordinator::start(OperationHandle handle, OperationRequest request, Monoto
   running.request_bytes = request_bytes;
   operation_bytes_ += request_bytes;
   running.stages.started = now;
-  set_timer({deadline, handle, false});
 
   if (const ErrorCode error = check_request(running.operation.request(), options_.epoch);
       error != ErrorCode::ok) {
@@ -121,6 +118,7 @@ void Coordinator::start(OperationHandle handle, OperationRequest request, Monoto
       ready_.push_back(handle);
     } else if (writer->waiting.size() < options_.queue_per_key_max) {
       writer->waiting.push_back(handle);
+      watch(handle, running);
       ++waiting_for_turn_;
     } else {
       OperationResult refused;
@@ -153,7 +151,7 @@ void Coordinator::run_write(OperationHandle handle, Running& running, MonotonicT
   switch (home.state) {
     case HomeRange::State::acquiring:
       home.waiting.push_back(handle);
-      return;
+      return watch(handle, running);
     case HomeRange::State::held:
       return execute(handle, running, first_step_at_home(running.operation, home), now);
     case HomeRange::State::idle:
@@ -230,7 +228,7 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
       std::optional<ReplicaReply> own;
       if (step.kind != Step::Kind::pause) own = send_step(handle, running, step, now);
       if (step.kind == Step::Kind::accept) answer_early(handle, running, step.record);
-      set_timer({running.due, handle, false});
+      watch(handle, running);
       if (own) {
         const ReplicaSet& replicas = running.operation.request().placement.replicas;
         const auto self = static_cast<std::size_t>(replicas.index_of(options_.self));
@@ -239,7 +237,7 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
       return;
     }
   }
-  if (step.hurry) set_timer({running.due, handle, false});
+  watch(handle, running);
 }
 
 Duration Coordinator::wait_of(const Running& running, const Step& step) {
@@ -390,53 +388,6 @@ void Coordinator::on_no_reply(NodeId from, const RequestId& id, MonotonicTime no
   run_ready(now);
 }
 
-void Coordinator::tick(MonotonicTime now) {
-  while (!timers_.empty() && timers_.top().at <= now) {
-    const Timer timer = timers_.top();
-    timers_.pop();
-    if (timer.for_range) {
-      auto* const found = ranges_.find(timer.target);
-      if (found != nullptr && found->second.state == HomeRange::State::acquiring &&
-          found->second.due <= now) {
-        settle_range(timer.target, found->second, false, now);
-      }
-    } else if (const auto found = operations_.find(timer.target); found != operations_.end()) {
-      Running& running = found->second;
-      if (running.deadline <= now) {
-        end(timer.target, running.operation.expire(), now);
-      } else if (running.due <= now && running.spared.any()) {
-        ask_spared(timer.target, running, now);
-      } else if (running.due <= now) {
-        running.due = never;
-        running.rounds_timed_out += running.is_round ? 1 : 0;
-        execute(timer.target, running, running.operation.on_timeout(), now);
-      }
-    }
-    run_ready(now);
-  }
-}
-
-// Timers of what has ended stay until they are due. When most of them are of that kind they are
-// made anew from what there is, so that their number is bounded by that of the operations in
-// flight.
-void Coordinator::set_timer(const Timer& timer) {
-  timers_.push(timer);
-  if (timers_.size() < std::max(timers_kept_min, 8 * (operations_.size() + ranges_.size()))) return;
-  std::vector<Timer> live;
-  for (const auto& [handle, running] : operations_) {
-    live.push_back({running.deadline, handle, false});
-    if (running.due != never) live.push_back({running.due, handle, false});
-  }
-  for (const auto& [token, home] : ranges_) {
-    if (home.state == HomeRange::State::acquiring) live.push_back({home.due, token, true});
-  }
-  timers_ = std::priority_queue<Timer>(std::less<Timer>(), std::move(live));
-}
-
-MonotonicTime Coordinator::next_deadline() const {
-  return timers_.empty() ? never : timers_.top().at;
-}
-
 // Async durability. The option never reaches a replica: what is promised and accepted is on disk
 // before it counts, as ever, and the write keeps its turn until it has ended. Only the client's
 // answer leaves early, and it is evidence of nothing.
@@ -489,9 +440,9 @@ void Coordinator::end(OperationHandle handle, OperationResult result, MonotonicT
   home.round_seen = std::max(home.round_seen, running.operation.round_seen());
   highest_round_ = std::max(highest_round_, home.round_seen);
   if (result.error == ErrorCode::ok && request.kind == OperationKind::get) {
-    read_patience_.note(now - running.stages.started);
+    read_patience_.note(running.stages.started, now);
   } else if (result.fast_path) {
-    write_patience_.note(now - running.stages.last.sent);
+    write_patience_.note(running.stages.last.sent, now);
   }
   after_write(running, result);
   if (is_write(request.kind)) {
@@ -571,6 +522,8 @@ void Coordinator::check_invariants() const {
   std::size_t waiting = 0;
   for (const auto& [handle, running] : operations_) {
     running.operation.check_invariants();
+    GREY_CHECK(running.timer_at <= std::min(running.due, running.deadline));
+    GREY_CHECK(next_deadline() <= running.timer_at);
     GREY_CHECK(running.reply_value_bytes == running.operation.reply_value_bytes());
     reply_value_bytes += running.reply_value_bytes;
     operation_bytes += bytes_of(running.operation.request());

@@ -157,6 +157,8 @@ class Coordinator final : private BallotSource {
   /// and its range. None if it takes more than a look: start() one then.
   std::optional<LoneRead> read_alone(RangeToken range, const RangeState& range_state,
                                      const KeyState& key);
+  /// Has the processor fetch what is known here of the range.
+  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { ranges_.fetch(range); }
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   /// No answer will come (the connection is gone, the deadline of the call has passed).
   void on_no_reply(NodeId from, const RequestId& id, MonotonicTime now);
@@ -206,8 +208,9 @@ class Coordinator final : private BallotSource {
     Operation operation;
     HomeRange& home;  // of its key; ranges stay where they are
     MonotonicTime deadline;
-    MonotonicTime due = never;  // of the current step
-    bool is_round = false;      // what is due is the end of a round's patience
+    MonotonicTime due = never;       // of the current step
+    MonotonicTime timer_at = never;  // of its timer that counts
+    bool is_round = false;           // what is due is the end of a round's patience
     std::uint8_t rounds_timed_out = 0;
     std::uint32_t step = 0;
     bool serialised = false;             // holds its key
@@ -271,7 +274,12 @@ class Coordinator final : private BallotSource {
   void settle_range(RangeToken token, HomeRange& home, bool held, MonotonicTime now);
   void note_promise(HomeRange& home, const Ballot& promise, MonotonicTime now);
   void renew_marks();
+
+  /// Before an operation is left to wait: sees to it that it has a timer that is early enough.
+  void watch(OperationHandle handle, Running& running);
   void set_timer(const Timer& timer);
+  bool still_counts(const Timer& timer) const;
+  void on_timer(OperationHandle handle, Running& running, MonotonicTime now);
 
   CoordinatorOptions options_;
   Random random_;

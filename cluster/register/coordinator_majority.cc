@@ -55,7 +55,7 @@ void Coordinator::ask_spared(OperationHandle handle, Running& running, Monotonic
   running.spared.reset();
   running.due = now + options_.step_timeout;
   running.is_round = true;
-  set_timer({running.due, handle, false});
+  watch(handle, running);
 }
 
 /// One replica is a majority of one, and always agrees with itself (rule 6).

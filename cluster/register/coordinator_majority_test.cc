@@ -206,13 +206,30 @@ TEST_F(CoordinatorWrites, AllAreWaitedForWhereAllAreWanted) {
 TEST(Patience, IsLongerThanWhatRoundsTakeLately) {
   Patience patience(milliseconds(50));
   EXPECT_EQ(patience.get(), milliseconds(12) + std::chrono::microseconds(500));  // nothing known
-  for (int i = 0; i < 200; ++i) patience.note(milliseconds(i % 2 == 0 ? 4 : 6));
+  MonotonicTime now{};
+  const auto note = [&](Duration took) {
+    now += took;
+    patience.note(now - took, now);
+  };
+  for (int i = 0; i < 200; ++i) note(milliseconds(i % 2 == 0 ? 4 : 6));
   EXPECT_GT(patience.get(), milliseconds(6));
   EXPECT_LT(patience.get(), milliseconds(12));
-  for (int i = 0; i < 200; ++i) patience.note(std::chrono::microseconds(80));
+  for (int i = 0; i < 200; ++i) note(std::chrono::microseconds(80));
   EXPECT_EQ(patience.get(), milliseconds(1));
-  for (int i = 0; i < 200; ++i) patience.note(std::chrono::seconds(3));
+  for (int i = 0; i < 200; ++i) note(std::chrono::seconds(3));
   EXPECT_EQ(patience.get(), milliseconds(50));
+}
+
+TEST(Patience, RoundsThatEndTogetherDoNotMakeItForgetHowMuchTheyVary) {
+  Patience patience(milliseconds(50));
+  MonotonicTime now{};
+  for (int burst = 0; burst < 100; ++burst) {
+    const Duration took = milliseconds(burst % 2 == 0 ? 2 : 4);
+    ASSERT_GT(patience.get(), took) << "burst " << burst;
+    now += took;
+    for (int round = 0; round < 50; ++round) patience.note(now - took, now);
+  }
+  EXPECT_LT(patience.get(), milliseconds(8));
 }
 
 }  // namespace

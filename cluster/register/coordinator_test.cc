@@ -129,6 +129,16 @@ TEST_F(CoordinatorTest, TimersOfWhatHasEndedAreDropped) {
   EXPECT_LT(cluster_.coordinator(outsider).timers_kept(), 5000u);
 }
 
+TEST_F(CoordinatorTest, WhatHasEndedWakesTheNodeOnceAtMost) {
+  for (int i = 0; i < 10; ++i) {
+    cluster_.run_to_end(cluster_.start(outsider, ScriptedCluster::get()), {1, 2, 3});
+    cluster_.advance(std::chrono::microseconds(10));
+  }
+  Coordinator& coordinator = cluster_.coordinator(outsider);
+  if (coordinator.next_deadline() != never) coordinator.tick(coordinator.next_deadline());
+  EXPECT_EQ(coordinator.next_deadline(), never);
+}
+
 TEST_F(CoordinatorTest, AnExpiredWriteLetsTheNextOneGo) {
   const OperationHandle first =
       cluster_.start(outsider, ScriptedCluster::put(1, "1"), std::chrono::milliseconds(10));

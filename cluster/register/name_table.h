@@ -15,6 +15,7 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/hash.h"
+#include "base/prefetch.h"
 
 namespace grey::cluster {
 
@@ -28,7 +29,9 @@ class NameTable {
     if (size_ == 0) return nullptr;
     const std::uint64_t hash = hash_of(name);
     for (std::size_t at = home_of(hash); slots_[at].object != nullptr; at = behind(at)) {
-      if (slots_[at].hash == hash && slots_[at].object->name() == name) return slots_[at].object;
+      if (slots_[at].hash != hash) continue;
+      prefetch(*slots_[at].object);  // while its name is waited for
+      if (slots_[at].object->name() == name) return slots_[at].object;
     }
     return nullptr;
   }

@@ -12,14 +12,21 @@ namespace grey::cluster {
 
 /// Longer than nearly all rounds take lately. Found as TCP finds its retransmission time-out: the
 /// mean and four times the mean deviation, both smoothed (RFC 6298).
+///
+/// Those gains are meant for one sample a round trip (RFC 7323, appendix G). Rounds that share a
+/// message and a sync all take the same time: each counted by itself, one burst would wipe out all
+/// deviation. So rounds that overlap make one sample, the longest of them.
 class Patience {
  public:
   /// At most `most`; zero: everybody is asked at once.
   explicit Patience(Duration most) noexcept : most_(most), mean_(most / 4) {}
 
-  /// A round has ended with an answer after this time.
-  void note(Duration took) noexcept {
-    took = std::min(took, most_);
+  /// A round has ended with an answer.
+  void note(MonotonicTime began, MonotonicTime now) noexcept {
+    longest_ = std::max(longest_, now - began);
+    if (began < sampled_at_) return;
+    sampled_at_ = now;
+    const Duration took = std::min(std::exchange(longest_, {}), most_);
     const Duration off = took > mean_ ? took - mean_ : mean_ - took;
     deviation_ += (off - deviation_) / 4;
     mean_ += (took - mean_) / 8;
@@ -34,6 +41,8 @@ class Patience {
   Duration most_;
   Duration mean_;
   Duration deviation_{};
+  MonotonicTime sampled_at_{};
+  Duration longest_{};  // since then
 };
 
 /// Nodes that patience has ended with. For a while they are not the ones that everybody waits for:

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/prefetch.h"
 #include "cluster/register/record.h"
 
 namespace grey::cluster {
@@ -25,6 +26,10 @@ class RangeMap {
   }
   const Item* find(RangeToken range) const noexcept {
     return slots_.empty() ? nullptr : slots_[place_of(range)].item;
+  }
+  /// For whoever will need the range in a moment, and has something else to wait for first.
+  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept {
+    if (const Item* const known = find(range)) prefetch(*known);
   }
   /// Made of `arguments` if there is none.
   template <typename... Arguments>

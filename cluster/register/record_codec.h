@@ -43,6 +43,7 @@ bool is_tombstone(ByteView encoded) noexcept;
 Result<Ballot> ballot_of_record(ByteView encoded);
 inline constexpr std::size_t record_head_bytes_max = 1 + 2 * ballot_size_bytes + 24 + 8 + 16;
 
+inline constexpr std::uint16_t promise_version = 1;
 Bytes encode_promise(const Ballot& promised, std::size_t room = 0);
 Result<Ballot> decode_promise(ByteView bytes);
 

@@ -1,0 +1,75 @@
+// What is due when. Each operation has one timer that counts, no later than the end of its step and
+// its deadline. Others, and those of operations that have ended, are passed over.
+#include <algorithm>
+#include <utility>
+
+#include "cluster/register/coordinator.h"
+
+namespace grey::cluster {
+
+static constexpr std::size_t timers_kept_min = 1024;
+
+// Timers that do not count go before they are due: nearly all are of that kind, and each would wake
+// the node for nothing.
+void Coordinator::tick(MonotonicTime now) {
+  while (!timers_.empty()) {
+    const Timer timer = timers_.top();
+    const bool counts = still_counts(timer);
+    if (counts && timer.at > now) return;
+    timers_.pop();
+    if (!counts) continue;
+    if (timer.for_range) {
+      settle_range(timer.target, ranges_[timer.target], false, now);
+    } else {
+      on_timer(timer.target, operations_.at(timer.target), now);
+    }
+    run_ready(now);
+  }
+}
+
+bool Coordinator::still_counts(const Timer& timer) const {
+  if (timer.for_range) {
+    const HomeRange& home = ranges_.find(timer.target)->second;
+    return home.state == HomeRange::State::acquiring && home.due == timer.at;
+  }
+  const auto found = operations_.find(timer.target);
+  return found != operations_.end() && found->second.timer_at == timer.at;
+}
+
+void Coordinator::on_timer(OperationHandle handle, Running& running, MonotonicTime now) {
+  running.timer_at = never;
+  if (running.deadline <= now) return end(handle, running.operation.expire(), now);
+  if (running.due > now) return watch(handle, running);  // it was set for an earlier step
+  if (running.spared.any()) return ask_spared(handle, running, now);
+  running.due = never;
+  running.rounds_timed_out += running.is_round ? 1 : 0;
+  execute(handle, running, running.operation.on_timeout(), now);
+}
+
+void Coordinator::watch(OperationHandle handle, Running& running) {
+  const MonotonicTime at = std::min(running.due, running.deadline);
+  if (at >= running.timer_at) return;
+  running.timer_at = at;
+  set_timer({at, handle, false});
+}
+
+// When most timers do not count any more they are made anew from what there is, so that their
+// number is bounded by that of the operations in flight.
+void Coordinator::set_timer(const Timer& timer) {
+  timers_.push(timer);
+  if (timers_.size() < std::max(timers_kept_min, 8 * (operations_.size() + ranges_.size()))) return;
+  std::vector<Timer> live;
+  for (const auto& [handle, running] : operations_) {
+    if (running.timer_at != never) live.push_back({running.timer_at, handle, false});
+  }
+  for (const auto& [token, home] : ranges_) {
+    if (home.state == HomeRange::State::acquiring) live.push_back({home.due, token, true});
+  }
+  timers_ = std::priority_queue<Timer>(std::less<Timer>(), std::move(live));
+}
+
+MonotonicTime Coordinator::next_deadline() const {
+  return timers_.empty() ? never : timers_.top().at;
+}
+
+}  // namespace grey::cluster
