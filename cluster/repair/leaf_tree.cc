@@ -7,7 +7,8 @@
 
 namespace grey::cluster {
 
-LeafTree::LeafTree(const Arc& arc, const std::vector<StoredLeaf>& stored) : spans_(spans_of(arc)) {
+LeafTree::LeafTree(const Arc& arc, const std::vector<StoredLeaf>& stored)
+    : arc_(arc), spans_(spans_of(arc)) {
   for (const Span& span : spans_) adopt(span, stored);
   for (LeafList::Place at; !leaves_.is_end(at); at = leaves_.next(at)) line_up(at);
 }
@@ -31,11 +32,6 @@ void LeafTree::adopt(const Span& span, std::span<const StoredLeaf> stored) {
     return;
   }
   leaves_.append(leaf);
-}
-
-bool LeafTree::contains(Token token) const noexcept {
-  return std::any_of(spans_.begin(), spans_.end(),
-                     [&](const Span& span) { return span.contains(token); });
 }
 
 Span LeafTree::span_of(const LeafList::Place& at) const noexcept {

@@ -40,11 +40,11 @@ class LeafTree {
   explicit LeafTree(const Arc& arc, const std::vector<StoredLeaf>& stored = {});
 
   /// A copy of the sums as they are now. Nothing in it waits to be counted.
-  LeafTree snapshot() const { return {spans_, leaves_}; }
+  LeafTree snapshot() const { return {leaves_, arc_}; }
 
   /// The range's tokens: one span, or two.
   const std::vector<Span>& spans() const noexcept { return spans_; }
-  bool contains(Token token) const noexcept;
+  bool contains(Token token) const noexcept { return arc_.contains(token); }
 
   /// The record `name` of a token of the range has changed; no digest: there was or is none.
   /// Returns the leaf's first token if its stored form has to follow. O(log leaves).
@@ -83,18 +83,20 @@ class LeafTree {
   void check_invariants() const;
 
  private:
-  LeafTree(std::vector<Span> spans, LeafList leaves)
-      : spans_(std::move(spans)), leaves_(std::move(leaves)) {}
+  LeafTree(LeafList leaves, const Arc& arc)
+      : arc_(arc), leaves_(std::move(leaves)), spans_(spans_of(arc)) {}
   void adopt(const Span& span, std::span<const StoredLeaf> stored);
   Span span_of(const LeafList::Place& at) const noexcept;
   bool wants_count(const LeafList::Place& at) const noexcept;
   void line_up(const LeafList::Place& at);
 
-  const std::vector<Span> spans_;
+  // What every change looks at is together: each line of memory may be a cache miss.
+  const Arc arc_;
   LeafList leaves_;
-  std::deque<Token> turns_;           // first tokens of leaves that are to be counted
   std::unique_ptr<Recount> recount_;  // the one under way
-  bool recount_spoiled_ = false;      // what it has read is worth nothing
+  std::deque<Token> turns_;           // first tokens of leaves that are to be counted
+  const std::vector<Span> spans_;
+  bool recount_spoiled_ = false;  // what it has read is worth nothing
   std::uint64_t wrong_sums_ = 0;
 };
 

@@ -173,15 +173,10 @@ bool LeafKeeper::has_large_write(const LeafTree& tree, const Span& span) const n
 }
 
 void LeafKeeper::write_to(storage::WriteBatch& batch) {
-  std::sort(touched_.begin(), touched_.end(),
-            [](const Touched& a, const Touched& b) { return a.first < b.first; });
-  const auto end =
-      std::unique(touched_.begin(), touched_.end(),
-                  [](const Touched& a, const Touched& b) { return a.first == b.first; });
-  for (auto at = touched_.begin(); at != end; ++at) {
-    const auto [known, is_new] = restless_.try_emplace(at->first, Restless{at->tree, period_});
+  for (const auto& [first, tree] : touched_) {
+    const auto [known, is_new] = restless_.try_emplace(first, Restless{tree, period_});
     known->second.period = period_;
-    if (is_new) batch.remove(leaf_storage_key(at->first));
+    if (is_new) batch.remove(leaf_storage_key(first));
   }
   touched_.clear();
   for (const Token first : std::exchange(rested_, {})) put_back(first, batch);
@@ -199,7 +194,7 @@ void LeafKeeper::put_back(Token first, storage::WriteBatch& batch) {
   Bytes key = leaf_storage_key(first);
   Bytes value = encode_leaf(*leaf, storage::record_frame_bytes);
   storage::seal_record_in_place(leaf_version, key, value);
-  batch.put(std::move(key), std::move(value));
+  batch.put(key, std::move(value));
 }
 
 void LeafKeeper::rest_later() {

@@ -46,6 +46,8 @@ class LeafKeeper {
   /// Reads the leaves back. Fails as the engine's reads do, not for damaged leaves.
   void open(std::move_only_function<void(Status)> done);
 
+  /// Has the processor fetch what change() will look at first.
+  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { trees_.fetch(range); }
   /// A record goes from `before` to `now` in the batch that is open.
   void change(RangeToken range, const KeyName& key, const Digest& before, const Digest& now);
   /// A record will change outside of all batches. True if the open batch has to be durable first:

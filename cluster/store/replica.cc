@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "cluster/register/record_codec.h"
+#include "cluster/store/stored_key.h"
 #include "cluster/store/stored_record.h"
 #include "storage/record_frame.h"
 
@@ -12,10 +13,9 @@ namespace grey::cluster {
 
 namespace {
 
-constexpr std::uint16_t format_version = 1;  // of promises and range states
 constexpr std::size_t room = storage::record_frame_bytes;
 
-Bytes seal(ByteView key, Bytes payload, std::uint16_t version = format_version) {
+Bytes seal(ByteView key, Bytes payload, std::uint16_t version) {
   storage::seal_record_in_place(version, key, payload);
   return payload;
 }
@@ -80,6 +80,7 @@ void Replica::handle(const ReplicaRequest& request, ReplyCallback&& reply) {
   if (is_of_range(request)) {
     return serve_range(request, std::move(reply));
   }
+  if (record_of(request) != nullptr) leaves_.fetch(request.range);
   Entry& entry = entry_of(request.key);
   if (entry.calls_open > 0) return keep_waiting(entry, request, std::move(reply));
   serve(entry, request, std::move(reply));
@@ -199,14 +200,14 @@ void Replica::serve_range(const ReplicaRequest& request, ReplyCallback&& reply) 
 BatchNumber Replica::write_range(RangeToken range, const RangeState& state) {
   Bytes key = range_storage_key(range);
   Bytes value = seal(key, encode_range_state(state, room), version_of(state));
-  open_batch_.put(std::move(key), std::move(value));
+  open_batch_.put(key, std::move(value));
   return range_states_[range].changed_in = join_batch();
 }
 
 void Replica::write_promise(Entry& entry) {
   Bytes key = promise_storage_key(entry.key);
-  Bytes value = seal(key, encode_promise(entry.state.promised, room));
-  open_batch_.put(std::move(key), std::move(value));
+  Bytes value = seal(key, encode_promise(entry.state.promised, room), promise_version);
+  open_batch_.put(key, std::move(value));
   entry.promise_stored = true;
   entry.changed_in = join_batch();
 }
@@ -215,7 +216,7 @@ void Replica::write_record(Entry& entry, bool created, RangeToken range) {
   Bytes key = record_storage_key(entry.key);
   auto [value, digest] = seal_record(entry.key, key, entry.state.accepted);
   leaves_.change(range, entry.key, std::exchange(entry.digest, digest), digest);
-  open_batch_.put(std::move(key), std::move(value));
+  open_batch_.put(key, std::move(value));
   if (created) open_batch_.put(index_storage_key(entry.key), {});
   if (entry.state.accepted.kind == RecordKind::tombstone) {
     open_batch_.put(tombstone_storage_key(entry.key), {});
@@ -341,62 +342,27 @@ Replica::Entry& Replica::entry_of(const KeyName& key) {
 }
 
 void Replica::load(Entry& entry) {
-  entry.calls_open = 2;
-  // Entries are not evicted while they load.
-  const auto deliver = [this, alive = std::weak_ptr(alive_), packed = entry.key.packed](auto take) {
-    if (alive.expired()) return;
-    Entry& loading = entries_.at(packed);
-    const std::size_t size_before = size_of(loading);
-    if (const Status taken = take(loading); !taken) loading.load_error = taken.error().code;
-    cached_bytes_ += size_of(loading) - size_before;
-    if (--loading.calls_open == 0) on_loaded(packed);
-  };
-  // A large record is checked where it is read, and comes without its value.
-  auto large = std::make_shared<std::optional<StoredRecord>>();
+  entry.calls_open = 1;  // so it is not evicted
+  auto stored = std::make_shared<StoredKey>(entry.key);
   engine_.run(
-      [name = entry.key, large,
-       large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) -> Result<Bytes> {
-        auto stored = reader.get(record_storage_key(name));
-        if (!stored) return std::unexpected(std::move(stored.error()));
-        if (!*stored) return Bytes();
-        if ((*stored)->size() < large_bytes) return **std::move(stored);
-        auto opened = open_stored(name, **stored);
-        if (!opened) return std::unexpected(std::move(opened.error()));
-        *large = *std::move(opened);
-        return Bytes();
+      [stored, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
+        return stored->read(reader, large_bytes);
       },
-      [deliver, large](Result<Bytes> stored) {
-        deliver([&](Entry& loading) -> Status {
-          if (!stored) return std::unexpected(stored.error());
-          if (*large) {
-            loading.state.accepted = (*large)->record;
-            loading.digest = (*large)->digest;
-            loading.value_left_out = !(*large)->record.value.empty();
-            loading.state.accepted.value = {};
-          } else if (!stored->empty()) {
-            auto opened = open_stored(loading.key, *stored);
-            if (!opened) return std::unexpected(std::move(opened.error()));
-            loading.state.accepted = std::move(opened->record);
-            loading.digest = opened->digest;
-          }
-          loading.tombstone_stored = loading.state.accepted.kind == RecordKind::tombstone;
-          return {};
-        });
+      [this, alive = std::weak_ptr(alive_), stored](const Result<Bytes>& read) {
+        if (alive.expired()) return;
+        Entry& loading = entries_.at(stored->name.packed);
+        const std::size_t size_before = size_of(loading);
+        if (read) stored->open(*read);
+        loading.load_error = read ? stored->error : read.error().code;
+        loading.state = {stored->promised.value_or(Ballot()), std::move(stored->accepted.record)};
+        loading.digest = stored->accepted.digest;
+        loading.value_left_out = stored->value_left_out;
+        loading.promise_stored = stored->promised.has_value();
+        loading.tombstone_stored = loading.state.accepted.kind == RecordKind::tombstone;
+        loading.calls_open = 0;
+        cached_bytes_ += size_of(loading) - size_before;
+        on_loaded(stored->name.packed);
       });
-  Bytes promise_key = promise_storage_key(entry.key);
-  engine_.get(promise_key, nullptr, [deliver, promise_key](Result<std::optional<Bytes>> stored) {
-    deliver([&](Entry& loading) -> Status {
-      if (!stored) return std::unexpected(stored.error());
-      if (!*stored) return {};
-      const auto opened = storage::open_record(promise_key, **stored, format_version);
-      if (!opened) return std::unexpected(opened.error());
-      const auto promised = decode_promise(opened->payload);
-      if (!promised) return std::unexpected(promised.error());
-      loading.state.promised = *promised;
-      loading.promise_stored = true;
-      return {};
-    });
-  });
 }
 
 void Replica::on_loaded(const Bytes& packed) {

@@ -101,6 +101,8 @@ class Replica {
   std::optional<Sight> look(RangeToken range, ByteView key, bool wants_value);
   /// Has the processor fetch what look() needs of these keys, for all at the same time. At most 16.
   void fetch(std::span<const ByteView> keys) const;
+  /// The same for the state of a range.
+  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { range_states_.fetch(range); }
   /// The answer to a READ, on the same terms.
   std::optional<ReplicaReply> read_at_once(const ReplicaRequest& request);
 
@@ -179,7 +181,7 @@ class Replica {
     // miss.
     KeyName key;
     BatchNumber changed_in = 0;  // the last batch that carries a change of this key
-    /// Calls to the engine that the key's requests wait for: two while it is loaded, one while a
+    /// Calls to the engine that the key's requests wait for: while it is loaded, and while a
     /// large value is written or read.
     std::uint8_t calls_open = 0;
     ErrorCode load_error = ErrorCode::ok;  // why there is no state: the key gets no vote

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 #include "cluster/store/replica.h"
 
 namespace grey::cluster {
@@ -24,23 +25,20 @@ std::optional<Replica::Sight> Replica::look(RangeToken range, ByteView key, bool
 }
 
 void Replica::fetch(std::span<const ByteView> keys) const {
-  constexpr std::size_t line_bytes = 64;
   std::array<const Entry*, 16> entries;
   GREY_CHECK(keys.size() <= entries.size());
   entries_.foresee(keys, entries);
   const auto found = std::span(entries).first(keys.size());
   for (const Entry* entry : found) {
-    const auto* const begin = reinterpret_cast<const char*>(entry);
-    for (std::size_t i = 0; entry != nullptr && i < sizeof(Entry); i += line_bytes) {
-      __builtin_prefetch(begin + i);
-    }
+    if (entry != nullptr) prefetch(*entry);
   }
   for (const Entry* entry : found) {
     if (entry == nullptr) continue;
     const ByteView value = entry->state.accepted.value.view();
     __builtin_prefetch(entry->key.packed.data());
     __builtin_prefetch(value.data());
-    __builtin_prefetch(value.data() + line_bytes);
+    __builtin_prefetch(value.data() + std::min(value.size(), cache_line_bytes));
+    __builtin_prefetch(value.data() + value.size());
   }
 }
 

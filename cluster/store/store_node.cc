@@ -92,6 +92,7 @@ Placement StoreNode::placement_in(RangeToken range) const {
 void StoreNode::submit(OperationRequest request, MonotonicTime deadline, ResultCallback done) {
   request.placement = placement_of(request.key);
   GREY_CHECK(shard_.holds(request.placement.range));
+  fetch(request.placement.range);
   const OperationHandle handle = next_handle_++;
   callbacks_.emplace(handle, std::move(done));
   coordinator_.start(handle, std::move(request), deadline, executor_.now());
@@ -112,13 +113,20 @@ void StoreNode::finish(OperationHandle handle, OperationResult result) {
   auto found = callbacks_.extract(handle);
   GREY_CHECK(!found.empty());
   // The coordinator may not be entered again from here, and the callback may want to: defer it.
-  executor_.post([callback = std::move(found.mapped()), result = std::move(result)]() mutable {
-    callback(std::move(result));
+  finished_->waiting.emplace_back(std::move(found.mapped()), std::move(result));
+  if (finished_->waiting.size() > 1) return;
+  executor_.post([finished = finished_] {
+    finished->waiting.swap(finished->told);
+    for (auto& [callback, outcome] : finished->told) {
+      std::exchange(callback, nullptr)(std::move(outcome));
+    }
+    finished->told.clear();
   });
 }
 
 void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCallback&& reply) {
   GREY_CHECK(shard_.holds(request.range));
+  fetch(request.range);
   // A peer with the same topology never asks for what is not here; state is kept for no other.
   const auto range = ring_.range_ending_at(request.range);
   const bool of_range = is_of_range(request) || (range && !request.key.packed.empty() &&
@@ -192,8 +200,9 @@ void StoreNode::run_local() {
   local_posted_ = false;
   std::swap(local_, local_served_);
   for (const LocalRequest& next : local_served_) {
-    auto reply = [this, alive = std::weak_ptr(alive_), id = next.id](const ReplicaReply& answer) {
-      if (!alive.expired()) on_peer_reply(self_, id, answer);
+    // The replica answers nothing once it is gone, and it goes with this.
+    auto reply = [this, id = next.id](const ReplicaReply& answer) {
+      on_peer_reply(self_, id, answer);
     };
     if (next.id.for_repair && next.id.for_range) {
       // To this node's coordinator, too, a fence is another node that takes the range.

@@ -132,6 +132,11 @@ class StoreNode final : private CoordinatorEnvironment,
     ReplicaRequest request;
   };
 
+  /// Operations whose callbacks are yet to run, all in one task; also if the node is gone by then.
+  struct Finished {
+    std::vector<std::pair<ResultCallback, OperationResult>> waiting, told;
+  };
+
   void send(NodeId to, const RequestId& id, const ReplicaRequest& request) override;
   void send_unhurried(NodeId to, const RequestId& id, const ReplicaRequest& request) override;
   void hurry(NodeId node) override { peers_.hurry(node); }
@@ -149,6 +154,11 @@ class StoreNode final : private CoordinatorEnvironment,
   Ballot mint_above(RangeToken range, std::uint64_t round) override;
   void fenced(std::uint64_t fence, Result<Ballot> result) override;
   Placement placement_in(RangeToken range) const;
+  /// Has the processor fetch what coordinator and replica keep of a range, both at once.
+  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept {
+    coordinator_.fetch(range);
+    replica_.fetch(range);
+  }
   void run_local();
   void arm();
 
@@ -167,6 +177,7 @@ class StoreNode final : private CoordinatorEnvironment,
   std::unordered_map<std::uint64_t, std::move_only_function<void(Result<Ballot>)>> fence_callbacks_;
   OperationHandle next_handle_ = 1;
   std::unordered_map<OperationHandle, ResultCallback> callbacks_;
+  const std::shared_ptr<Finished> finished_ = std::make_shared<Finished>();
   std::vector<LocalRequest> local_;
   std::vector<LocalRequest> local_served_;  // by run_local(); else only memory to be used again
   bool local_posted_ = false;

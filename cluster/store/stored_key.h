@@ -1,0 +1,35 @@
+// All that the engine holds of one key, its record and its promise, read by one job.
+#pragma once
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+#include "cluster/store/stored_record.h"
+#include "storage/engine.h"
+
+namespace grey::cluster {
+
+/// Not thread-safe: the job has it first, then whoever is told of the job's end.
+class StoredKey {
+ public:
+  explicit StoredKey(KeyName key) : name(std::move(key)) {}
+
+  /// The job. Returns the stored record, for open(): as a result it counts against the engine's
+  /// bound. One of `large_bytes` or more is checked right here instead, and its value left out.
+  Bytes read(storage::BlockingReader& reader, std::size_t large_bytes);
+  void open(ByteView read);
+
+  const KeyName name;
+  /// Why one of the two cannot be had; the other one is here all the same. storage_corrupt only if
+  /// nothing else went wrong: what is mended then must not lose what could not be read just now.
+  ErrorCode error = ErrorCode::ok;
+  StoredRecord accepted;
+  bool value_left_out = false;
+  std::optional<Ballot> promised;  // if it is stored by itself
+
+ private:
+  void read_promise(storage::BlockingReader& reader);
+  void note(const Error& failure) noexcept;
+};
+
+}  // namespace grey::cluster
