@@ -1,6 +1,12 @@
 // How long a request on the control lane takes, round trip, while nothing else happens and while
 // the bulk lane is full: a server and a client with a loop and a thread each, over loopback.
 // Control requests are sent on a schedule of their own and timed from when they were due.
+//
+// Each end has a processor of its own, as two nodes have. Left alone the scheduler at times keeps
+// both on one, and what is measured then is the length of its slices.
+#include <sched.h>
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
@@ -174,18 +180,36 @@ std::unique_ptr<transport::RunnableTransport> make_loop() {
   return std::move(chosen->transport);
 }
 
+/// Binds the calling thread to the `index`th processor of those that the process may use, if there
+/// are so many.
+void take_processor(int index) {
+  cpu_set_t processors;
+  GREY_CHECK(::sched_getaffinity(::getpid(), sizeof processors, &processors) == 0);
+  for (int i = 0; i < CPU_SETSIZE; ++i) {
+    if (!CPU_ISSET(i, &processors) || index-- > 0) continue;
+    CPU_ZERO(&processors);
+    CPU_SET(i, &processors);
+    GREY_CHECK(::sched_setaffinity(0, sizeof processors, &processors) == 0);
+    return;
+  }
+}
+
 Figures measure(const Shape& shape, bool with_bulk) {
   const auto server_loop = make_loop();
   EchoServer server(*server_loop);
   const transport::Endpoint endpoint = server.endpoint();
-  std::thread thread([&] { server_loop->run(); });
+  std::thread thread([&] {
+    take_processor(0);
+    server_loop->run();
+  });
   Figures figures;
-  {
+  std::thread([&] {
+    take_processor(1);
     const auto loop = make_loop();
     Phase phase(*loop, endpoint, shape, with_bulk);
     loop->run();
     figures = phase.figures();
-  }
+  }).join();
   server_loop->stop();
   thread.join();
   return figures;
