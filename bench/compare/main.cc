@@ -28,7 +28,9 @@ namespace fs = std::filesystem;
 struct Arguments {
   std::string output = "build/compare";
   std::vector<std::string> only;
+  std::vector<std::string> without;
   std::string before;
+  std::uint64_t keys = Shape().keys;
   int rounds = 5;
   double seconds = 2;
   bool with_long = false;
@@ -42,6 +44,12 @@ constexpr const char* overload_row = "overload";
 std::set<std::string> row_names() {
   std::set<std::string> out = {control_row, overload_row};
   for (const RowPlan& plan : row_plans()) out.insert(plan.id);
+  return out;
+}
+
+std::set<std::string> system_names() {
+  std::set<std::string> out;
+  for (const SystemKind& kind : system_kinds()) out.insert(kind.id);
   return out;
 }
 
@@ -104,6 +112,8 @@ int run(const Arguments& arguments) {
   options.programs = programs_in(build);
   if (!arguments.before.empty()) options.before = programs_in(fs::absolute(arguments.before));
   options.directory = output / "data";
+  options.without = arguments.without;
+  options.keys = arguments.keys;
   options.rounds = arguments.rounds;
   options.measured =
       std::chrono::duration_cast<Duration>(std::chrono::duration<double>(arguments.seconds));
@@ -118,6 +128,7 @@ int run(const Arguments& arguments) {
   std::snprintf(measured, sizeof measured, "%d, %g s each after %g s of warm-up", arguments.rounds,
                 arguments.seconds, std::chrono::duration<double>(options.warm_up).count());
   report.environment.emplace_back("rounds", measured);
+  report.environment.emplace_back("keys", std::to_string(arguments.keys));
   report.rows = run_rows(arguments, options, build / "bench");
   show_progress("looking how often the processors are not there");
   report.environment.emplace_back("taken by the host",
@@ -167,6 +178,9 @@ int main(int argc, char** argv) {
   app.add_option("--only", arguments.only, "only these rows")
       ->check(CLI::IsMember(grey::compare::row_names()))
       ->delimiter(',');
+  app.add_option("--without", arguments.without, "systems that stay away, with their targets")
+      ->check(CLI::IsMember(grey::compare::system_names()))
+      ->delimiter(',');
   app.add_option("--before", arguments.before,
                  "another build folder: Grey as it is there takes turns with this one, and the "
                  "peers stay away. For whoever makes it faster")
@@ -176,6 +190,10 @@ int main(int argc, char** argv) {
       ->capture_default_str();
   app.add_option("--seconds", arguments.seconds, "that each system is measured for in a round")
       ->check(CLI::Range(0.1, 3600.0))
+      ->capture_default_str();
+  app.add_option("--keys", arguments.keys,
+                 "of the stores; 500000 are more than a node keeps in memory")
+      ->check(CLI::Range(1000, 1'000'000'000))
       ->capture_default_str();
   app.add_flag("--long", arguments.with_long, "the rows that are marked so, too");
   app.add_flag("--strict", arguments.strict, "exit status 10 if a target is missed");

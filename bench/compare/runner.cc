@@ -136,6 +136,14 @@ class RowRun {
 
 }  // namespace
 
-Row run_row(const RowPlan& plan, const RunOptions& options) { return RowRun(plan, options).run(); }
+Row run_row(const RowPlan& plan, const RunOptions& options) {
+  RowPlan left = plan;
+  left.shape.keys = options.keys;
+  for (const std::string& id : options.without) {
+    std::erase(left.systems, id);
+    std::erase_if(left.targets, [&](const Target& t) { return t.of == id || t.against == id; });
+  }
+  return RowRun(left, options).run();
+}
 
 }  // namespace grey::compare

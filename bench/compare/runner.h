@@ -12,8 +12,10 @@ namespace grey::compare {
 
 struct RunOptions {
   Programs programs;
-  std::optional<Programs> before = {};  // an earlier build's: only Grey takes part then, and it
-  std::string directory;                // of data and logs; each row empties it
+  std::optional<Programs> before = {};    // an earlier build's: only Grey takes part then, and it
+  std::string directory;                  // of data and logs; each row empties it
+  std::vector<std::string> without = {};  // systems
+  std::uint64_t keys = Shape().keys;
   int rounds = 5;
   Duration warm_up = std::chrono::milliseconds(500);
   Duration measured = std::chrono::seconds(2);

@@ -9,6 +9,7 @@ import tempfile
 import time
 
 WARM_UP_SECONDS = 1
+USUAL_SYSTEM = "Grey(?!, (client|homes)).*"
 
 
 def arguments(description):
@@ -16,7 +17,7 @@ def arguments(description):
     parser = argparse.ArgumentParser(description=description,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("row", help="as grey-compare --help names it")
-    parser.add_argument("--system", default="Grey(?!, (client|homes)).*",
+    parser.add_argument("--system", default=USUAL_SYSTEM,
                         help="regular expression of its name in the report (default: %(default)s)")
     parser.add_argument("--seconds", type=int, default=10)
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path("build/release"))
@@ -36,6 +37,8 @@ def run(given, perf, read):
         # what the nodes had to do about being filled is over.
         command = [program, "--only", given.row, "--rounds", "2", "--seconds", str(given.seconds),
                    "--before", given.build, "--output", folder]
+        if given.system == USUAL_SYSTEM:  # what other clusters do at rest would count as its own
+            command += ["--without", "grey-spread,grey-library"]
         recorded = f"{folder}/perf.data"
         turn = re.compile(rf": round 2 of 2, ({given.system})$")
         name = None

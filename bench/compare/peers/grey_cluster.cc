@@ -40,7 +40,8 @@ class GreyCluster final : public System {
       endpoints_.push_back("127.0.0.1:" + std::to_string(node.port));
       topology_.nodes.push_back({node.id, endpoints_.back(), "", "", node.id <= preferred_homes()});
     }
-    const Status started = cluster_->start_all();
+    Status started = cluster_->start_all();
+    if (started) started = run_in();
     return started && form_.keys > 0 ? fill() : started;
   }
 
@@ -80,6 +81,16 @@ class GreyCluster final : public System {
   static constexpr std::uint32_t home = 1;
   // Longer than a node's silence may last before the others give up its connections.
   static constexpr std::chrono::milliseconds noticed_after{1500};
+
+  // A new node writes each file of its journal twice, zeros first, until it has as many as it goes
+  // round in. That would last for all rounds; the skeleton's log is written beforehand, too.
+  Status run_in() {
+    // By compare-and-swap, which keeps versions_ right for a load of those.
+    const Shape shape{
+        .operation = Operation::cas, .connections = 4, .value_bytes = 3000, .keys = 100};
+    Meter meter({.operations = 10'000 * form_.nodes});
+    return drive_store(topology_, shape, versions_, meter);
+  }
 
   // More keys than it takes to fill a store of the usual size.
   Status fill() {
