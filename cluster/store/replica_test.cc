@@ -318,7 +318,7 @@ TEST_F(ReplicaFaults, AFullDiskIsFatalAndAnswersNothing) {
 TEST(ReplicaAtRandom, NothingThatWasAnsweredIsForgotten) {
   std::uint64_t crashes = 0;
   std::uint64_t lost = 0;
-  for (std::uint64_t seed = 1; seed <= 120; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 240; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Random random(seed);
     storage::TestExecutor executor;
@@ -393,7 +393,7 @@ TEST(ReplicaAtRandom, NothingThatWasAnsweredIsForgotten) {
     lost += disk.counters().lost_batches;
     if (::testing::Test::HasFailure()) return;
   }
-  EXPECT_GT(crashes, 500U);
+  EXPECT_GT(crashes, 1000U);
   EXPECT_GT(lost, 100U);  // the crashes did hit unsynced writes
 }
 
