@@ -134,8 +134,10 @@ Duration Loop::time_until(MonotonicTime due) {
 /// Submits, and waits for a moment without sleeping. True if there are completions.
 bool Loop::look_out(MonotonicTime due) {
   ring_->submit_and_poll();
-  if (ring_->has_completions()) {  // which says nothing about what waiting is worth
+  if (ring_->has_completions()) {
     ring_->collect_rest();
+    // Where much comes by itself, looking out would only make more and smaller turns of it.
+    if (ring_->completions() > 1) busy_poll_.was_in_vain();
     return true;
   }
   clock_.begin_callback();

@@ -64,7 +64,8 @@ class Ring {
   /// Hands the completions that are there to their targets, each a callback to `clock`. Once a
   /// target is preferred it may leave some, where a stream brings much.
   void reap(CallbackClock& clock);
-  bool has_completions() const noexcept { return io_uring_cq_ready(&ring_) > 0; }
+  unsigned completions() const noexcept { return io_uring_cq_ready(&ring_); }
+  bool has_completions() const noexcept { return completions() > 0; }
   /// From now on the target's completions are the first of each reap().
   void prefer(Target& target);
 
