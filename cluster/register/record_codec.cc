@@ -36,8 +36,7 @@ bool take_be(ByteView& in, T& value) {
 
 std::unexpected<Error> corrupt(const char* what) { return fail(ErrorCode::storage_corrupt, what); }
 
-Bytes key_with_token(char prefix, const KeyName& key) {
-  Bytes out;
+Bytes key_with_token(char prefix, const KeyName& key, Bytes out = {}) {
   char* const to = resize_for_overwrite(out, 1 + 8 + key.packed.size());
   to[0] = prefix;
   store_be(to + 1, key.token);
@@ -226,6 +225,9 @@ Result<RangeState> decode_range_state(ByteView in, std::uint16_t version) {
 }
 
 Bytes record_storage_key(const KeyName& key) { return key_with_token(record_key_prefix, key); }
+void assign_record_storage_key(Bytes& out, const KeyName& key) {
+  out = key_with_token(record_key_prefix, key, std::move(out));
+}
 Bytes promise_storage_key(const KeyName& key) { return key_with_token(prefix_promise, key); }
 
 Bytes tombstone_storage_key(const KeyName& key) { return key_with_token(prefix_tombstone, key); }

@@ -62,6 +62,8 @@ Result<RangeState> decode_range_state(ByteView bytes, std::uint16_t version);
 /// by packed key name, for listings by prefix.
 inline constexpr char record_key_prefix = 'r';  // and then a token, which is a hash
 Bytes record_storage_key(const KeyName& key);
+/// The same, in the memory that `out` has.
+void assign_record_storage_key(Bytes& out, const KeyName& key);
 /// The key whose record is stored there; fails with storage_corrupt.
 Result<KeyName> parse_record_storage_key(ByteView key);
 Result<KeyName> parse_tombstone_storage_key(ByteView key);

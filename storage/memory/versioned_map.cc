@@ -19,7 +19,10 @@ void VersionedMap::apply(const WriteBatch& batch, Sequence sequence) {
   GREY_CHECK(sequence > floor_ && (journal_.empty() || sequence > journal_.back().sequence));
   for (const auto& change : batch.changes()) {
     std::optional<Bytes> value(change.value);
-    const auto where = map_.try_emplace(Bytes(change.key)).first;
+    auto where = map_.lower_bound(change.key);
+    if (where == map_.end() || where->first != change.key) {
+      where = map_.try_emplace(where, Bytes(change.key));
+    }
     auto& versions = where->second;
     size_bytes_ -= charge(*where);
     if (!versions.empty() && versions.back().sequence == sequence) {
