@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <utility>
 
 #include "base/endian.h"
 
@@ -66,7 +67,7 @@ bool Reader::take_tag(unsigned char& tag) noexcept {
     return false;
   }
   tag = static_cast<unsigned char>(*at_);
-  pass_tag();
+  pass(1);
   return true;
 }
 
@@ -160,7 +161,7 @@ double Reader::read_double() noexcept {
   return 0;
 }
 
-std::string_view Reader::read_str(std::size_t size_max) noexcept {
+std::string_view Reader::read_any_str(std::size_t size_max) noexcept {
   unsigned char tag;
   if (!take_tag(tag)) return {};
   std::uint64_t size = 0;
@@ -171,10 +172,10 @@ std::string_view Reader::read_str(std::size_t size_max) noexcept {
   } else {
     set_error(ErrorCode::bad_envelope);
   }
-  return take_bytes(size, size_max < limits_.str_bytes_max ? size_max : limits_.str_bytes_max);
+  return take_bytes(size, size_max);
 }
 
-ByteView Reader::read_bin(std::size_t size_max) noexcept {
+ByteView Reader::read_any_bin(std::size_t size_max) noexcept {
   unsigned char tag;
   if (!take_tag(tag)) return {};
   std::uint64_t size = 0;
@@ -183,13 +184,7 @@ ByteView Reader::read_bin(std::size_t size_max) noexcept {
   } else {
     set_error(ErrorCode::bad_envelope);
   }
-  return take_bytes(size, size_max < limits_.bin_bytes_max ? size_max : limits_.bin_bytes_max);
-}
-
-ByteView Reader::read_bin_exactly(std::size_t size) noexcept {
-  const ByteView bytes = read_bin();
-  if (ok() && bytes.size() != size) set_error(ErrorCode::bad_envelope);
-  return ok() ? bytes : ByteView();
+  return take_bytes(size, size_max);
 }
 
 std::uint32_t Reader::read_any_array() noexcept {
@@ -212,23 +207,12 @@ std::uint32_t Reader::read_map() noexcept {
   return 0;
 }
 
-bool Reader::try_nil() noexcept {
-  if (at_ == end_ || static_cast<unsigned char>(*at_) != tag_nil) return false;
-  unsigned char tag;
-  return take_tag(tag);
-}
-
 // Passes over the value whose tag has just been taken, and returns how many values it contains.
 std::uint64_t Reader::pass_over(unsigned char tag) noexcept {
   if (is_fixarray(tag)) return take_count(tag & 0x0f, 1);
-  const unsigned char size = number_bytes[tag];
-  if (size == not_a_number) return pass_over_long(tag);
-  take_bytes(size, size);
-  return 0;
-}
-
-std::uint64_t Reader::pass_over_long(unsigned char tag) noexcept {
-  if (in(tag, tag_bin8, tag_bin32)) {
+  if (const unsigned char size = number_bytes[tag]; size != not_a_number) {
+    take_bytes(size, size);
+  } else if (in(tag, tag_bin8, tag_bin32)) {
     take_bytes(take_be(std::size_t{1} << (tag - tag_bin8)), limits_.bin_bytes_max);
   } else if (is_fixstr(tag)) {
     take_bytes(tag & 0x1f, limits_.str_bytes_max);
@@ -246,30 +230,36 @@ std::uint64_t Reader::pass_over_long(unsigned char tag) noexcept {
   return 0;
 }
 
-// As many containers as may be nested, or fewer, are never nested too deep, in whatever way. So the
-// levels of most values need no book-keeping; one with more containers is walked again with it.
+// Bodies are mostly numbers, short binaries and a few short arrays, which cannot be nested too deep
+// in whatever way. Anything else, and whatever is wrong, is walked again with all book-keeping.
 ByteView Reader::skip() noexcept {
-  const char* const begin = at_;
-  const std::uint32_t elements_left = elements_left_;
-  std::uint32_t containers_left = std::min(limits_.depth_max, depth_cap);
-  for (std::uint64_t left = 1; left > 0; --left) {
-    unsigned char tag;
-    if (!take_tag(tag)) return {};
+  const char* at = at_;
+  std::size_t values = 1;
+  std::uint32_t arrays = 0;
+  for (std::size_t passed = 0; passed < values; ++passed) {
+    if (at == end_) return skip_any();
+    const auto tag = static_cast<unsigned char>(*at++);
     if (is_positive_fixint(tag)) continue;
-    const std::uint64_t inside = pass_over(tag);
-    if (inside == 0) continue;
-    if (containers_left == 0) {
-      at_ = begin;
-      elements_left_ = elements_left;
-      return skip_deep();
+    if (is_fixarray(tag)) {
+      if (++arrays > std::min(limits_.depth_max, depth_cap)) return skip_any();
+      values += tag & 0x0f;
+      continue;
     }
-    --containers_left;
-    left += inside;
+    std::ptrdiff_t size = number_bytes[tag];
+    if (size == not_a_number) {
+      if (tag != tag_bin8 || at == end_) return skip_any();
+      size = static_cast<unsigned char>(*at++);
+      if (size > limits_.bin_bytes_max) return skip_any();
+    }
+    if (size > end_ - at) return skip_any();
+    at += size;
   }
-  return ok() ? ByteView(begin, static_cast<std::size_t>(at_ - begin)) : ByteView();
+  if (values > elements_left_) return skip_any();
+  elements_left_ -= static_cast<std::uint32_t>(values);
+  return {std::exchange(at_, at), at};
 }
 
-ByteView Reader::skip_deep() noexcept {
+ByteView Reader::skip_any() noexcept {
   const char* const begin = at_;
   std::uint64_t left_at[depth_cap];  // values still to come at each open level
   std::uint32_t depth = 0;

@@ -5,11 +5,13 @@
 // Errors stick: after the first one every read returns zero or empty, so that a decoder can read
 // all fields and look at error() once. Values are views into the input.
 #pragma once
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 #include "base/bytes.h"
+#include "base/endian.h"
 #include "base/error.h"
 
 namespace grey::msgpack {
@@ -35,26 +37,52 @@ class Reader {
   /// An unsigned integer of at most `max`; larger or negative is bad_envelope.
   std::uint64_t read_uint(std::uint64_t max = ~0ull) noexcept {
     const unsigned char tag = peek();
-    if (tag >= 0x80 || tag > max) return read_any_uint(max);
-    pass_tag();
-    return tag;
+    if (tag < 0x80 && tag <= max) {
+      pass(1);
+      return tag;
+    }
+    if ((tag & 0xfc) != 0xcc || left() <= sizeof max) return read_any_uint(max);
+    const std::size_t width = std::size_t{1} << (tag & 3);
+    const std::uint64_t value = load_be<std::uint64_t>(at_ + 1) >> (64 - 8 * width);
+    if (value > max) return read_any_uint(max);
+    pass(1 + width);
+    return value;
   }
   std::int64_t read_int() noexcept;
   bool read_bool() noexcept;
   double read_double() noexcept;
   /// A string or binary of at most `size_max` bytes (and the limits); longer is
   /// envelope_value_too_large.
-  std::string_view read_str(std::size_t size_max = ~std::size_t{0}) noexcept;
-  ByteView read_bin(std::size_t size_max = ~std::size_t{0}) noexcept;
+  std::string_view read_str(std::size_t size_max = ~std::size_t{0}) noexcept {
+    size_max = std::min<std::size_t>(size_max, limits_.str_bytes_max);
+    const unsigned char tag = peek();
+    const std::size_t size = tag & 0x1f;
+    if ((tag & 0xe0) != 0xa0 || size >= left() || size > size_max) return read_any_str(size_max);
+    pass(1 + size);
+    return {at_ - size, size};
+  }
+  ByteView read_bin(std::size_t size_max = ~std::size_t{0}) noexcept {
+    size_max = std::min<std::size_t>(size_max, limits_.bin_bytes_max);
+    if (peek() != 0xc4 || left() < 2) return read_any_bin(size_max);
+    const std::size_t size = static_cast<unsigned char>(at_[1]);
+    if (2 + size > left() || size > size_max) return read_any_bin(size_max);
+    pass(2 + size);
+    return {at_ - size, size};
+  }
   /// A binary of exactly `size` bytes; another size is bad_envelope.
-  ByteView read_bin_exactly(std::size_t size) noexcept;
+  ByteView read_bin_exactly(std::size_t size) noexcept {
+    const ByteView bytes = read_bin();
+    if (bytes.size() == size) return bytes;
+    reject();
+    return {};
+  }
   /// The number of elements (of pairs, for a map), of which each takes at least one byte of the
   /// rest: a larger claim is bad_envelope.
   std::uint32_t read_array() noexcept {
     const unsigned char tag = peek();
     const std::uint32_t count = tag & 0x0f;
     if ((tag & 0xf0) != 0x90 || count >= left()) return read_any_array();
-    pass_tag();
+    pass(1);
     return count;
   }
   std::uint32_t read_map() noexcept;
@@ -66,7 +94,15 @@ class Reader {
     return 0;
   }
   /// Consumes a nil if one is next.
-  bool try_nil() noexcept;
+  bool try_nil() noexcept {
+    if (at_end() || static_cast<unsigned char>(*at_) != 0xc0) return false;
+    if (elements_left_ == 0) {
+      reject(ErrorCode::envelope_too_many_elements);
+      return false;
+    }
+    pass(1);
+    return true;
+  }
   /// Passes over one whole value, however nested, and returns its bytes.
   ByteView skip() noexcept;
 
@@ -81,17 +117,21 @@ class Reader {
   ByteView rest() const noexcept { return {at_, left()}; }
 
  private:
-  // Small numbers and short arrays are most of what is read: those are read inline, and everything
+  // Numbers and what is short are most of what is read: those are read inline, and everything
   // else, errors too, the long way. A tag that no value has stands for what must not be read.
   unsigned char peek() const noexcept {
     return at_ != end_ && elements_left_ != 0 ? static_cast<unsigned char>(*at_) : 0xc1;
   }
-  void pass_tag() noexcept {
-    ++at_;
+  /// Over one value, or the begin of one.
+  void pass(std::size_t bytes) noexcept {
+    at_ += bytes;
     --elements_left_;
   }
   std::uint64_t read_any_uint(std::uint64_t max) noexcept;
+  std::string_view read_any_str(std::size_t size_max) noexcept;
+  ByteView read_any_bin(std::size_t size_max) noexcept;
   std::uint32_t read_any_array() noexcept;
+  ByteView skip_any() noexcept;
 
   // The parts of the long ways: inline in msgpack_reader.cc, which alone uses them.
   inline bool take_tag(unsigned char& tag) noexcept;
@@ -99,9 +139,7 @@ class Reader {
   inline ByteView take_bytes(std::uint64_t size, std::uint64_t size_max) noexcept;
   inline std::uint32_t take_count(std::uint64_t count, std::uint64_t bytes_each) noexcept;
   inline std::uint64_t pass_over(unsigned char tag) noexcept;
-  std::uint64_t pass_over_long(unsigned char tag) noexcept;
-  ByteView skip_deep() noexcept;
-  void set_error(ErrorCode code) noexcept;
+  [[gnu::cold]] void set_error(ErrorCode code) noexcept;
 
   const char* at_;
   const char* end_;
