@@ -106,7 +106,7 @@ KeyName read_key(Reader& in, const protocol::DataLimits& limits) {
     in.reject();
     return name;
   }
-  name.packed = Bytes(packed);
+  name.packed = ShortBytes(packed);
   name.token = token_of(name.tenant(), name.key());
   return name;
 }

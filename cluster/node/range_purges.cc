@@ -149,7 +149,7 @@ void RangePurges::execute(std::uint64_t id, const PurgeStep& step) {
     case PurgeStep::Kind::list:
       return list(id, step);
     case PurgeStep::Kind::repair:
-      for (const RecordPlace& key : step.keys) store_.repair({key.name, key.token});
+      for (const RecordPlace& key : step.keys) store_.repair({ShortBytes(key.name), key.token});
       executor_.schedule_after(options_.repair_time, step_with(id, [](RangePurge& purge) {
                                  return purge.on_repaired();
                                }));

@@ -213,7 +213,7 @@ void RangeSweeps::hand_over(const std::shared_ptr<Sweep>& sweep) {
       return;
     }
     const KeyDifference& next = found.keys[sweep->handed_over++];
-    if (next.own) store_.repair({next.own->name, next.own->token});
+    if (next.own) store_.repair({ShortBytes(next.own->name), next.own->token});
   }
   tell_missed(sweep);
 }

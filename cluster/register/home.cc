@@ -23,7 +23,7 @@ void HomeKeys::remember(ByteView key, const Ballot& promise, const Record& chose
     known->record = chosen;
     known->again = true;
   } else {
-    writes_.push_front({Bytes(key), promise, chosen, {}});
+    writes_.push_front({ShortBytes(key), promise, chosen, {}});
     writes_.front().place = writes_.begin();
     write_of_.insert(writes_.front());
     bytes_ += key.size();

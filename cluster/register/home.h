@@ -67,7 +67,7 @@ class HomeKeys {
   struct Write {
     ByteView name() const noexcept { return key; }
 
-    Bytes key;
+    ShortBytes key;
     Ballot promise;
     Record record;
     std::list<Write>::iterator place;

@@ -10,6 +10,7 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/ids.h"
+#include "base/short_bytes.h"
 #include "cluster/register/ballot.h"
 
 namespace grey::cluster {
@@ -78,7 +79,7 @@ struct RangeState {
 /// A key's full name and its place. `packed` is the tenant's length (one byte), the tenant and the
 /// key: the one form in which keys are hashed, compared and stored.
 struct KeyName {
-  Bytes packed;
+  ShortBytes packed;
   std::uint64_t token = 0;
 
   static KeyName make(ByteView tenant, ByteView key, std::uint64_t token) {
@@ -86,20 +87,20 @@ struct KeyName {
     name.assign(tenant, key, token);
     return name;
   }
-  /// Makes it the name of another key, in the memory that it has.
+  /// Makes it the name of another key.
   void assign(ByteView tenant, ByteView key, std::uint64_t its_token) {
     GREY_CHECK(tenant.size() <= 255);
-    char* to = resize_for_overwrite(packed, 1 + tenant.size() + key.size());
+    char* to = packed.overwrite(1 + tenant.size() + key.size());
     *to++ = static_cast<char>(tenant.size());
     to += tenant.copy(to, tenant.size());
     key.copy(to, key.size());
     token = its_token;
   }
   ByteView tenant() const noexcept {
-    return ByteView(packed).substr(1, static_cast<unsigned char>(packed[0]));
+    return packed.view().substr(1, static_cast<unsigned char>(packed.view()[0]));
   }
   ByteView key() const noexcept {
-    return ByteView(packed).substr(1u + static_cast<unsigned char>(packed[0]));
+    return packed.view().substr(1u + static_cast<unsigned char>(packed.view()[0]));
   }
 };
 

@@ -40,7 +40,7 @@ Bytes key_with_token(char prefix, const KeyName& key, Bytes out = {}) {
   char* const to = resize_for_overwrite(out, 1 + 8 + key.packed.size());
   to[0] = prefix;
   store_be(to + 1, key.token);
-  key.packed.copy(to + 9, key.packed.size());
+  key.packed.view().copy(to + 9, key.packed.size());
   return out;
 }
 
@@ -49,7 +49,7 @@ Result<KeyName> name_behind(char prefix, ByteView key, const char* what) {
   if (key.size() <= name_offset || key[0] != prefix) return corrupt(what);
   KeyName name;
   name.token = load_be<std::uint64_t>(key.data() + 1);
-  name.packed = Bytes(key.substr(name_offset));
+  name.packed = ShortBytes(key.substr(name_offset));
   return name;
 }
 
@@ -254,7 +254,7 @@ std::pair<Bytes, Bytes> tombstone_storage_bounds(std::uint64_t first, std::uint6
   return bounds_of(prefix_tombstone, first, last);
 }
 
-Bytes index_storage_key(const KeyName& key) { return prefix_index + key.packed; }
+Bytes index_storage_key(const KeyName& key) { return Bytes(1, prefix_index).append(key.packed); }
 
 Bytes range_storage_key(RangeToken range) {
   Bytes out(1, prefix_range);

@@ -63,7 +63,7 @@ KeyName read_name(Reader& in) {
   const std::size_t tenant_size = packed.empty() ? 0 : static_cast<unsigned char>(packed[0]);
   if (packed.size() < 1 + tenant_size || tenant_size > protocol::limit::tenant_bytes) in.reject();
   if (!in.ok()) return name;
-  name.packed = Bytes(packed);
+  name.packed = ShortBytes(packed);
   name.token = token_of(name.tenant(), name.key());
   return name;
 }
@@ -190,7 +190,7 @@ Result<CopyReply> decode_copy_reply(ByteView bytes) {
   }
   if (!in.try_nil()) {
     KeyName name = read_name(in);
-    reply.stopped_at = RecordPlace{name.token, std::move(name.packed)};
+    reply.stopped_at = RecordPlace{name.token, Bytes(name.packed)};
   }
   const ByteView missing = in.read_bin(2 * copy_limit::known * sizeof(RecordMark));
   if (missing.size() % sizeof(RecordMark) != 0) in.reject();

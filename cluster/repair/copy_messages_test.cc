@@ -23,7 +23,7 @@ CopyReply copy_reply() {
   reply.purge_floor = {3, 4, 5, 6, 7};
   reply.records = {{name_of("k1"), Bytes(50, 'x')}, {name_of("k2"), Bytes()}};
   const KeyName last = name_of("k2");
-  reply.stopped_at = RecordPlace{last.token, last.packed};
+  reply.stopped_at = RecordPlace{last.token, Bytes(last.packed)};
   return reply;
 }
 

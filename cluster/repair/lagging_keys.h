@@ -22,20 +22,20 @@ class LaggingKeys {
   explicit LaggingKeys(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
   void add(const KeyName& key, int tries = 0) {
-    if (names_.contains(key.packed)) return;
+    if (names_.contains(Bytes(key.packed))) return;
     if (bytes_ + cost_of(key) > bytes_max_) {
       ++dropped_;
       return;
     }
     bytes_ += cost_of(key);
-    names_.insert(key.packed);
+    names_.emplace(key.packed);
     keys_.push_back({key, tries});
   }
   std::optional<LaggingKey> take() {
     if (keys_.empty()) return std::nullopt;
     LaggingKey next = std::move(keys_.front());
     keys_.pop_front();
-    names_.erase(next.key.packed);
+    names_.erase(Bytes(next.key.packed));
     bytes_ -= cost_of(next.key);
     return next;
   }

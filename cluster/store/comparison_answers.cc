@@ -98,7 +98,7 @@ void ComparisonAnswers::answer(const MissedRequest& request, Done done) {
                    std::sort(missed[i].keys.begin(), missed[i].keys.end());
                    for (const auto& [place, digest] : (*pages)[i].records) {
                      if (std::ranges::binary_search(missed[i].keys, key_word(place.name))) {
-                       repair_({place.name, place.token});
+                       repair_({ShortBytes(place.name), place.token});
                      }
                    }
                  }

@@ -153,14 +153,14 @@ void LeafKeeper::doubt_all(RangeToken range) {
 bool LeafKeeper::begin_large(RangeToken range, const KeyName& key, const Digest& before) {
   LeafTree* tree = find(range);
   if (tree == nullptr) return false;
-  large_writes_[key.packed] = {range, key.token, before};
+  large_writes_[Bytes(key.packed)] = {range, key.token, before};
   touch(*tree, tree->leaf_at(key.token).first);
   tree->replace(key.token, key.packed, before, before);
   return true;
 }
 
 void LeafKeeper::end_large(const KeyName& key, const Digest& now) {
-  const auto ended = large_writes_.extract(key.packed);
+  const auto ended = large_writes_.extract(Bytes(key.packed));
   if (ended.empty()) return;
   change(ended.mapped().range, key, ended.mapped().before, now);
   if (!touched_.empty()) batches_.end_soon();  // a leaf of large values takes long to count

@@ -215,11 +215,11 @@ void RangeRecovery::restore() {
       const bool sent = at >= answers_[i].known_before && at < sent_up_to;
       if (asked || sent) holders |= static_cast<std::uint16_t>(1u << i);
     }
-    found[{known.key.token, known.key.packed}].holders |= holders;
+    found[{known.key.token, Bytes(known.key.packed)}].holders |= holders;
   }
   // Nobody may have a record of these: then there never was one that counts.
   for (const KeyName& key : std::exchange(faulty_, {})) {
-    found[{key.token, key.packed}].is_faulty = true;
+    found[{key.token, Bytes(key.packed)}].is_faulty = true;
   }
   // Of each key the newest only: whatever is stored may give it its vote back.
   for (CopiedRecord& copied : std::exchange(copied_, {})) {
@@ -230,7 +230,7 @@ void RangeRecovery::restore() {
     if (store_.placement_of(copied.key).range != range_) {
       return finish(Failure{{ErrorCode::bad_envelope, "a record of another range"}, 0});
     }
-    Record& kept = found.at({copied.key.token, copied.key.packed}).newest;
+    Record& kept = found.at({copied.key.token, Bytes(copied.key.packed)}).newest;
     if (record->ballot > kept.ballot) kept = *std::move(record);
   }
   awaited_ = 1;  // until all have been handed over
@@ -241,7 +241,7 @@ void RangeRecovery::restore() {
     if (findings.newest.ballot < removed) findings.newest = removal_at(removed);
     // Most keys are here already, and nobody has anything to add.
     if (!findings.newest.ballot && !findings.is_faulty) continue;
-    restore({place.name, place.token}, std::move(findings.newest));
+    restore({ShortBytes(place.name), place.token}, std::move(findings.newest));
   }
   if (--awaited_ == 0) end_page();
 }

@@ -22,7 +22,7 @@ template <typename KeyOf>
 std::pair<Bytes, Bytes> bounds_in(const RecordSpan& span, std::pair<Bytes, Bytes> bounds,
                                   KeyOf key_of) {
   const auto just_behind = [&](const Bytes& name, Token token) {
-    return key_of(KeyName{name, token}) + '\0';
+    return key_of(KeyName{ShortBytes(name), token}) + '\0';
   };
   if (!span.after.empty()) bounds.first = just_behind(span.after, span.tokens.first);
   if (!span.up_to.empty()) bounds.second = just_behind(span.up_to, span.tokens.last);
@@ -47,7 +47,7 @@ Result<std::optional<RecordPlace>> for_each_record(storage::BlockingReader& read
       bytes += stored.size();
       const bool goes_on = visit(*name, key, stored) && bytes < read_bytes_max;
       const bool is_last = i + 1 == page->entries.size() && !page->more;
-      if (!goes_on && !is_last) return RecordPlace{name->token, std::move(name->packed)};
+      if (!goes_on && !is_last) return RecordPlace{name->token, Bytes(name->packed)};
     }
     if (!page->more || page->entries.empty()) return std::nullopt;
     first = page->entries.back().key + '\0';

@@ -33,7 +33,7 @@ Result<std::optional<RecordPlace>> visit_records(storage::BlockingReader& reader
                                                  Visit visit) {
   auto [first, end] = record_storage_bounds(span.tokens.first, span.tokens.last);
   const auto just_behind = [](const Bytes& name, Token token) {
-    return record_storage_key({name, token}) + '\0';
+    return record_storage_key({ShortBytes(name), token}) + '\0';
   };
   if (!span.after.empty()) first = just_behind(span.after, span.tokens.first);
   if (!span.up_to.empty()) end = just_behind(span.up_to, span.tokens.last);
@@ -45,7 +45,7 @@ Result<std::optional<RecordPlace>> visit_records(storage::BlockingReader& reader
     for (const auto& [key, stored] : found->entries) {
       auto name = parse_record_storage_key(key);
       if (!name) continue;
-      seen = {name->token, std::move(name->packed)};
+      seen = {name->token, Bytes(name->packed)};
       bytes += stored.size();
       const Result<bool> more = visit(key, seen, stored);
       if (!more) return std::unexpected(more.error());

@@ -365,7 +365,7 @@ void Replica::load(Entry& entry) {
       });
 }
 
-void Replica::on_loaded(const Bytes& packed) {
+void Replica::on_loaded(ByteView packed) {
   Entry& entry = entries_.at(packed);
   if (entry.load_error == ErrorCode::storage_corrupt) {
     ++counters_.faulty_records;
@@ -385,7 +385,7 @@ void Replica::on_loaded(const Bytes& packed) {
   serve_waiting(packed);
 }
 
-void Replica::serve_waiting(const Bytes& packed) {
+void Replica::serve_waiting(ByteView packed) {
   Entry& entry = entries_.at(packed);
   // Still counted as waiting while it answers: it must not be evicted meanwhile, and requests made
   // from inside an answer line up behind those that wait.
@@ -473,7 +473,8 @@ void Replica::evict() {
 std::size_t Replica::size_of(const Entry& entry) const noexcept {
   constexpr std::size_t overhead_bytes = 128;  // of the two containers
   const std::size_t value = entry.state.accepted.value.size();
-  return sizeof(Entry) + overhead_bytes + entry.key.packed.size() + (is_large(value) ? 0 : value);
+  return sizeof(Entry) + overhead_bytes + entry.key.packed.heap_bytes() +
+         (is_large(value) ? 0 : value);
 }
 
 void Replica::check_invariants() const {

@@ -199,8 +199,8 @@ class Replica {
   Entry& entry_of(const KeyName& key);
   void load(Entry& entry);
   void load_value(Entry& entry);
-  void on_loaded(const Bytes& packed);
-  void serve_waiting(const Bytes& packed);
+  void on_loaded(ByteView packed);
+  void serve_waiting(ByteView packed);
   void keep_waiting(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   bool overloaded_by(const ReplicaRequest& request) const noexcept;
   void refuse(ErrorCode error, ReplyCallback&& reply) const;
@@ -220,7 +220,7 @@ class Replica {
   void drop_record(Entry& entry);
   void write_large_record(Entry& entry, bool created, RangeToken range, ReplicaReply&& answer,
                           ReplyCallback&& reply);
-  void on_large_written(const Bytes& packed, const Digest& digest, RangeToken range,
+  void on_large_written(ByteView packed, const Digest& digest, RangeToken range,
                         ReplicaReply&& answer, ReplyCallback&& reply);
   void end_large_write(std::uint64_t number);
   void leave_out_value(Entry& entry);

@@ -44,7 +44,7 @@ void Replica::write_large_record(Entry& entry, bool created, RangeToken range,
   gate(entry.changed_in, {}, std::move(write));
 }
 
-void Replica::on_large_written(const Bytes& packed, const Digest& digest, RangeToken range,
+void Replica::on_large_written(ByteView packed, const Digest& digest, RangeToken range,
                                ReplicaReply&& answer, ReplyCallback&& reply) {
   Entry& entry = entries_.at(packed);
   entry.digest = digest;

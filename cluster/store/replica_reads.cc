@@ -35,7 +35,7 @@ void Replica::fetch(std::span<const ByteView> keys) const {
   for (const Entry* entry : found) {
     if (entry == nullptr) continue;
     const ByteView value = entry->state.accepted.value.view();
-    __builtin_prefetch(entry->key.packed.data());
+    __builtin_prefetch(entry->key.packed.view().data());
     __builtin_prefetch(value.data());
     __builtin_prefetch(value.data() + std::min(value.size(), cache_line_bytes));
     __builtin_prefetch(value.data() + value.size());
