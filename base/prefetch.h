@@ -5,6 +5,8 @@
 namespace grey {
 
 inline constexpr std::size_t cache_line_bytes = 64;
+/// So many things are worth fetching together: a processor waits for about as many lines at a time.
+inline constexpr std::size_t fetched_together_max = 16;
 
 /// All lines of `object`; waits for none. (Always inlined: g++ takes a function that does nothing
 /// else for one without effect, and drops the call.)

@@ -31,7 +31,7 @@ bool LoneReads::take(const rpc::IncomingRequest& request, rpc::Responder& respon
 
 void LoneReads::answer_all() {
   is_answering_ = true;
-  std::array<ByteView, std::tuple_size_v<decltype(asked_)>> names;
+  std::array<ByteView, fetched_together_max> names;
   for (std::size_t i = 0; i < count_; ++i) {
     asked_[i].is_simple = decode(asked_[i]);
     names[i] = asked_[i].key.packed;

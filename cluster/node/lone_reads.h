@@ -57,8 +57,7 @@ class LoneReads {
   const protocol::DataLimits limits_;
   OperationFigures& figures_;
   Otherwise otherwise_;
-  // More would be of no use: a processor fetches about so many lines of memory at a time.
-  std::array<Asked, 16> asked_;
+  std::array<Asked, fetched_together_max> asked_;
   std::size_t count_ = 0;
   bool is_posted_ = false;
   bool is_answering_ = false;

@@ -96,9 +96,19 @@ void ReplicaService::on_request(const rpc::IncomingRequest& request, rpc::Respon
 void ReplicaService::on_group(const rpc::IncomingRequest& group, rpc::Responder responder) {
   const bool plain_votes = (group.peer->hello.features & plain_votes_feature) != 0;
   const auto answers = std::make_shared<GroupAnswers>(executor_, std::move(responder), plain_votes);
+  const auto serve = [&] {
+    router_.fetch(requests_);
+    for (std::size_t i = 0; i < requests_.size(); ++i) {
+      router_.on_peer_request(requests_[i],
+                              [answers, number = numbers_[i]](const ReplicaReply& reply) {
+                                answers->add(number, reply);
+                              });
+    }
+    requests_.clear();
+  };
   GroupReader messages(group.body);
   for (std::uint32_t number = 0; const auto next = messages.next(); ++number) {
-    const auto request = decode_peer_request(next->number, next->message, limits_);
+    auto request = decode_peer_request(next->number, next->message, limits_);
     answers->expect();
     // Values would add up beyond what a group's answer has room for.
     if (!request || wants_value(*request)) {
@@ -107,9 +117,11 @@ void ReplicaService::on_group(const rpc::IncomingRequest& group, rpc::Responder 
       answers->add(number, refusal);
       continue;
     }
-    router_.on_peer_request(
-        *request, [answers, number](const ReplicaReply& reply) { answers->add(number, reply); });
+    numbers_[requests_.size()] = number;
+    requests_.push_back(*std::move(request));
+    if (requests_.size() == numbers_.size()) serve();
   }
+  serve();
   answers->end(messages.is_whole());
 }
 

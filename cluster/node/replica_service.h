@@ -3,6 +3,9 @@
 //
 // Loop's thread only.
 #pragma once
+#include <array>
+#include <vector>
+
 #include "cluster/node/shard_router.h"
 #include "protocol/data_messages.h"
 #include "rpc/request_handler.h"
@@ -30,6 +33,9 @@ class ReplicaService {
   ShardRouter& router_;
   transport::Executor& executor_;
   const protocol::DataLimits limits_;
+  // Of a group: decoded, and to be served together.
+  std::vector<ReplicaRequest> requests_;
+  std::array<std::uint32_t, fetched_together_max> numbers_{};
 };
 
 }  // namespace grey::cluster

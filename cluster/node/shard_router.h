@@ -65,6 +65,8 @@ class ShardRouter {
   std::optional<LoneRead> read_alone(const KeyName& key, bool wants_value) {
     return store_.read_alone(key, wants_value);
   }
+  /// As StoreNode::fetch(); of use for the ranges of this shard.
+  void fetch(std::span<const ReplicaRequest> requests) const { store_.fetch(requests); }
   /// As StoreNode::on_peer_request(), for any range.
   void on_peer_request(const ReplicaRequest& request, Replica::ReplyCallback&& reply);
   /// As StoreNode::scan_names(): a scan sees the names of all shards, and is answered once what it

@@ -35,13 +35,13 @@ class NameTable {
     }
     return nullptr;
   }
-  /// Where the objects of these names are likely to be, or null, without a look at them: so that
-  /// the processor can fetch what they all need at once. At most `Count` names.
-  template <std::size_t Count>
-  void foresee(std::span<const ByteView> names,
-               std::array<const T*, Count>& places) const noexcept {
-    std::array<std::uint64_t, Count> hashes;
-    if (size_ == 0) return places.fill(nullptr);
+  /// Has the processor fetch the objects of these names, fetched_together_max at most, all at once.
+  /// Returns where they are likely to be, or null, without a look at them.
+  [[gnu::always_inline]] auto fetch(std::span<const ByteView> names) const noexcept {
+    std::array<std::uint64_t, fetched_together_max> hashes;
+    std::array<const T*, fetched_together_max> places{};
+    GREY_CHECK(names.size() <= places.size());
+    if (size_ == 0) return places;
     for (std::size_t i = 0; i < names.size(); ++i) {
       hashes[i] = hash_of(names[i]);
       __builtin_prefetch(&slots_[home_of(hashes[i])]);
@@ -50,7 +50,9 @@ class NameTable {
       std::size_t at = home_of(hashes[i]);
       while (slots_[at].object != nullptr && slots_[at].hash != hashes[i]) at = behind(at);
       places[i] = slots_[at].object;
+      if (places[i] != nullptr) prefetch(*places[i]);
     }
+    return places;
   }
   /// The one that is there.
   T& at(ByteView name) const {

@@ -1,2 +1,2 @@
 grey_module(cluster_store DEPS base metrics transport storage cluster_ring cluster_register cluster_listing cluster_repair
-  TEST_DEPS storage_memory storage_testing)
+  LIBS Boost::headers TEST_DEPS storage_memory storage_testing)

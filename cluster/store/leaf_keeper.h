@@ -7,12 +7,12 @@
 //
 // Thread-safety: all methods and callbacks on the executor's thread.
 #pragma once
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <set>
-#include <unordered_map>
 #include <vector>
 
 #include "base/task.h"
@@ -48,6 +48,10 @@ class LeafKeeper {
 
   /// Has the processor fetch what change() will look at first.
   [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { trees_.fetch(range); }
+  /// The same for the leaf itself, which is found by that.
+  [[gnu::always_inline]] void fetch(RangeToken range, Token token) const noexcept {
+    if (const auto* const tree = trees_.find(range)) prefetch(tree->second.leaf_at(token));
+  }
   /// A record goes from `before` to `now` in the batch that is open.
   void change(RangeToken range, const KeyName& key, const Digest& before, const Digest& now);
   /// A record will change outside of all batches. True if the open batch has to be durable first:
@@ -106,7 +110,7 @@ class LeafKeeper {
   storage::Engine& engine_;
   Trees trees_;
   std::vector<Touched> touched_;  // not written since
-  std::unordered_map<Token, Restless> restless_;
+  boost::unordered_flat_map<Token, Restless> restless_;
   std::vector<Token> rested_;  // to be put back with the next batch
   std::uint64_t period_ = 0;
   bool rest_timer_set_ = false;

@@ -80,7 +80,6 @@ void Replica::handle(const ReplicaRequest& request, ReplyCallback&& reply) {
   if (is_of_range(request)) {
     return serve_range(request, std::move(reply));
   }
-  if (record_of(request) != nullptr) leaves_.fetch(request.range);
   Entry& entry = entry_of(request.key);
   if (entry.calls_open > 0) return keep_waiting(entry, request, std::move(reply));
   serve(entry, request, std::move(reply));

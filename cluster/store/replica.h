@@ -99,7 +99,7 @@ class Replica {
   /// Its state of a key, if it may speak of it now: it is in memory, all of it is on stable
   /// storage, and it has a vote. Else handle() is the way.
   std::optional<Sight> look(RangeToken range, ByteView key, bool wants_value);
-  /// Has the processor fetch what look() needs of these keys, for all at the same time. At most 16.
+  /// Has the processor fetch what it holds of these keys, fetched_together_max at most, at once.
   void fetch(std::span<const ByteView> keys) const;
   /// The same for the state of a range.
   [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { range_states_.fetch(range); }

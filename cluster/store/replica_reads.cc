@@ -1,8 +1,6 @@
 // Reads that need no waiting. They pass the gate by: nothing that they see is behind it.
 #include <algorithm>
-#include <array>
 
-#include "base/check.h"
 #include "base/prefetch.h"
 #include "cluster/store/replica.h"
 
@@ -25,20 +23,13 @@ std::optional<Replica::Sight> Replica::look(RangeToken range, ByteView key, bool
 }
 
 void Replica::fetch(std::span<const ByteView> keys) const {
-  std::array<const Entry*, 16> entries;
-  GREY_CHECK(keys.size() <= entries.size());
-  entries_.foresee(keys, entries);
-  const auto found = std::span(entries).first(keys.size());
-  for (const Entry* entry : found) {
-    if (entry != nullptr) prefetch(*entry);
-  }
-  for (const Entry* entry : found) {
+  for (const Entry* entry : entries_.fetch(keys)) {
     if (entry == nullptr) continue;
     const ByteView value = entry->state.accepted.value.view();
     __builtin_prefetch(entry->key.packed.view().data());
     __builtin_prefetch(value.data());
     __builtin_prefetch(value.data() + std::min(value.size(), cache_line_bytes));
-    __builtin_prefetch(value.data() + value.size());
+    __builtin_prefetch(value.data() + value.size());  // and the count of its owners, mostly
   }
 }
 

@@ -110,10 +110,11 @@ std::optional<LoneRead> StoreNode::read_alone(const KeyName& key, bool wants_val
 }
 
 void StoreNode::finish(OperationHandle handle, OperationResult result) {
-  auto found = callbacks_.extract(handle);
-  GREY_CHECK(!found.empty());
+  const auto found = callbacks_.find(handle);
+  GREY_CHECK(found != callbacks_.end());
   // The coordinator may not be entered again from here, and the callback may want to: defer it.
-  finished_->waiting.emplace_back(std::move(found.mapped()), std::move(result));
+  finished_->waiting.emplace_back(std::move(found->second), std::move(result));
+  callbacks_.erase(found);
   if (finished_->waiting.size() > 1) return;
   executor_.post([finished = finished_] {
     finished->waiting.swap(finished->told);
@@ -152,6 +153,17 @@ void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCal
   });
 }
 
+void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {
+  std::array<ByteView, fetched_together_max> keys;
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    keys.at(i) = requests[i].key.packed;
+    fetch(requests[i].range);
+    replica_.leaves().fetch(requests[i].range);
+  }
+  replica_.fetch({keys.data(), requests.size()});
+  for (const ReplicaRequest& next : requests) replica_.leaves().fetch(next.range, next.key.token);
+}
+
 void StoreNode::on_peer_reply(NodeId from, const RequestId& id, const ReplicaReply& reply) {
   if (id.for_repair && id.for_range) {
     fences_.on_reply(from, id, reply);
@@ -183,7 +195,8 @@ std::uint64_t StoreNode::unix_time_ms() const {
 void StoreNode::send(NodeId to, const RequestId& id, const ReplicaRequest& request) {
   if (to != self_) return peers_.send(to, id, request);
   // The coordinator is in the middle of a step: its own replica answers once that is over.
-  local_.emplace_back(id, request);
+  local_.ids.push_back(id);
+  local_.requests.push_back(request);
   if (!std::exchange(local_posted_, true)) {
     executor_.post([this, alive = std::weak_ptr(alive_)] {
       if (!alive.expired()) run_local();
@@ -199,19 +212,23 @@ void StoreNode::send_unhurried(NodeId to, const RequestId& id, const ReplicaRequ
 void StoreNode::run_local() {
   local_posted_ = false;
   std::swap(local_, local_served_);
-  for (const LocalRequest& next : local_served_) {
-    // The replica answers nothing once it is gone, and it goes with this.
-    auto reply = [this, id = next.id](const ReplicaReply& answer) {
-      on_peer_reply(self_, id, answer);
-    };
-    if (next.id.for_repair && next.id.for_range) {
-      // To this node's coordinator, too, a fence is another node that takes the range.
-      on_peer_request(next.request, std::move(reply));
-    } else {
-      replica_.handle(next.request, std::move(reply));
+  auto& [ids, requests] = local_served_;
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (i % fetched_together_max == 0) {
+      fetch({&requests[i], std::min(ids.size() - i, fetched_together_max)});
     }
+    serve_local(ids[i], requests[i]);
   }
-  local_served_.clear();
+  ids.clear();
+  requests.clear();
+}
+
+void StoreNode::serve_local(const RequestId& id, const ReplicaRequest& request) {
+  // The replica answers nothing once it is gone, and it goes with this.
+  auto reply = [this, id](const ReplicaReply& answer) { on_peer_reply(self_, id, answer); };
+  // To this node's coordinator, too, a fence is another node that takes the range.
+  if (id.for_repair && id.for_range) return on_peer_request(request, std::move(reply));
+  replica_.handle(request, std::move(reply));
 }
 
 void StoreNode::repair(const KeyName& key) {

@@ -4,6 +4,7 @@
 //
 // Thread-safety: all methods and callbacks on the executor's thread.
 #pragma once
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -96,6 +97,9 @@ class StoreNode final : private CoordinatorEnvironment,
 
   /// A request of another node's coordinator, for a range of this shard.
   void on_peer_request(const ReplicaRequest& request, Replica::ReplyCallback&& reply);
+  /// Has the processor fetch what these requests, fetched_together_max at most, are going to need.
+  /// One by one each would wait for memory half a dozen times. Changes nothing, and checks nothing.
+  void fetch(std::span<const ReplicaRequest> requests) const;
   void on_peer_reply(NodeId from, const RequestId& id, const ReplicaReply& reply);
   void on_peer_silence(NodeId from, const RequestId& id);
 
@@ -127,9 +131,9 @@ class StoreNode final : private CoordinatorEnvironment,
   void check_invariants() const;
 
  private:
-  struct LocalRequest {
-    RequestId id;
-    ReplicaRequest request;
+  struct LocalRequests {
+    std::vector<RequestId> ids;
+    std::vector<ReplicaRequest> requests;  // one for each
   };
 
   /// Operations whose callbacks are yet to run, all in one task; also if the node is gone by then.
@@ -160,6 +164,7 @@ class StoreNode final : private CoordinatorEnvironment,
     replica_.fetch(range);
   }
   void run_local();
+  void serve_local(const RequestId& id, const ReplicaRequest& request);
   void arm();
 
   const Ring& ring_;
@@ -176,10 +181,10 @@ class StoreNode final : private CoordinatorEnvironment,
   RangeFences fences_;
   std::unordered_map<std::uint64_t, std::move_only_function<void(Result<Ballot>)>> fence_callbacks_;
   OperationHandle next_handle_ = 1;
-  std::unordered_map<OperationHandle, ResultCallback> callbacks_;
+  boost::unordered_flat_map<OperationHandle, ResultCallback> callbacks_;
   const std::shared_ptr<Finished> finished_ = std::make_shared<Finished>();
-  std::vector<LocalRequest> local_;
-  std::vector<LocalRequest> local_served_;  // by run_local(); else only memory to be used again
+  LocalRequests local_;
+  LocalRequests local_served_;  // by run_local(); else only memory to be used again
   bool local_posted_ = false;
   transport::TimerId timer_ = 0;
   MonotonicTime timer_at_ = never;

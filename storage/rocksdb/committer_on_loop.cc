@@ -79,6 +79,7 @@ void Committer::write_on_loop() {
     if (loop_may_write()) take_group();  // more may have come since the promise
   }
   if (group_.empty()) return end_turn();
+  merged_ = rocksdb::WriteBatch(group_bytes_);  // the last one has left with its group
   if (!merge_group()) return give_back_group();
   const Journal::Outgoing group = to_.journal.prepare(merged_.Data());
   loop_file_->write(group.blocks, group.at,
