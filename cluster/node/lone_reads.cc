@@ -11,11 +11,10 @@ namespace method = protocol::method;
 
 bool LoneReads::take(const rpc::IncomingRequest& request, rpc::Responder& responder) {
   const bool is_get = request.method == method::get || request.method == method::exists;
-  // What came in chunks is large, and would be kept here until the next one takes its place.
-  const bool is_small = request.chunked.empty();
-  if (!is_get || !is_small || is_answering_ || store_.ring().replica_count() != 1) return false;
-  Asked& asked = asked_[count_++];
-  asked.request.assign(request);
+  if (!is_get || is_answering_ || store_.ring().replica_count() != 1) return false;
+  Asked& asked = asked_[count_];
+  if (!decode(request, asked)) return false;
+  ++count_;
   asked.responder = std::move(responder);
   if (count_ == asked_.size()) {
     answer_all();
@@ -33,7 +32,7 @@ void LoneReads::answer_all() {
   is_answering_ = true;
   std::array<ByteView, fetched_together_max> names;
   for (std::size_t i = 0; i < count_; ++i) {
-    asked_[i].is_simple = decode(asked_[i]);
+    store_.fetch(store_.ring().end_of(store_.ring().range_of(asked_[i].key.token)));
     names[i] = asked_[i].key.packed;
   }
   if (count_ > 1) store_.replica().fetch({names.data(), count_});
@@ -41,9 +40,7 @@ void LoneReads::answer_all() {
   for (std::size_t i = 0; i < count_; ++i) {
     Asked& asked = asked_[i];
     // The peer of a request is there as long as its connection.
-    if (!answer(asked) && asked.responder.is_wanted()) {
-      otherwise_(asked.request.view(), std::move(asked.responder));
-    }
+    if (!answer(asked) && asked.responder.is_wanted()) hand_on(asked);
     if (alive.expired()) return;
     asked.responder = {};
   }
@@ -51,20 +48,38 @@ void LoneReads::answer_all() {
   is_answering_ = false;
 }
 
-bool LoneReads::decode(Asked& asked) const {
-  const rpc::IncomingRequest request = asked.request.view();
+// Only plain ones: there is no more to them than what Asked keeps.
+bool LoneReads::decode(const rpc::IncomingRequest& request, Asked& asked) const {
   protocol::GetRequest get;
-  const bool is_simple = !request.tenant.empty() &&
-                         request.tenant.size() <= protocol::limit::tenant_bytes &&
-                         protocol::decode(request.body, limits_, get) == ErrorCode::ok &&
-                         get.level == protocol::Level::majority;
-  if (is_simple) asked.key.assign(request.tenant, get.key, token_of(request.tenant, get.key));
-  return is_simple;
+  if (request.trace || request.idempotency || request.priority || request.tenant.empty() ||
+      request.tenant.size() > protocol::limit::tenant_bytes ||
+      protocol::decode(request.body, limits_, get) != ErrorCode::ok ||
+      get.level != protocol::Level::majority) {
+    return false;
+  }
+  asked.key.assign(request.tenant, get.key, token_of(request.tenant, get.key));
+  asked.method = request.method;
+  asked.reply_bytes_max = request.reply_bytes_max;
+  asked.deadline = request.deadline;
+  asked.peer = request.peer;
+  return true;
+}
+
+void LoneReads::hand_on(Asked& asked) {
+  head_.clear();
+  encode_head(protocol::GetRequest{.key = asked.key.key()}, head_);
+  otherwise_({.method = asked.method,
+              .deadline = asked.deadline,
+              .reply_bytes_max = asked.reply_bytes_max,
+              .tenant = asked.key.tenant(),
+              .body = head_,
+              .peer = asked.peer},
+             std::move(asked.responder));
 }
 
 bool LoneReads::answer(Asked& asked) {
-  const bool wants_value = asked.request.method() == method::get;
-  const auto found = asked.is_simple ? router_.read_alone(asked.key, wants_value) : std::nullopt;
+  const bool wants_value = asked.method == method::get;
+  const auto found = router_.read_alone(asked.key, wants_value);
   if (!found) return false;
   // It took less time than looking at the clock does.
   figures_.note(OperationKind::get,

@@ -12,10 +12,10 @@
 #include <memory>
 
 #include "cluster/node/operation_figures.h"
-#include "cluster/node/owned_request.h"
 #include "cluster/node/shard_router.h"
 #include "cluster/store/store_node.h"
 #include "protocol/data_messages.h"
+#include "rpc/request_handler.h"
 #include "transport/executor.h"
 
 namespace grey::cluster {
@@ -41,14 +41,17 @@ class LoneReads {
 
  private:
   struct Asked {
-    OwnedRequest request;
     rpc::Responder responder;
     KeyName key;
-    bool is_simple = false;
+    std::uint32_t method = 0;
+    std::uint32_t reply_bytes_max = 0;
+    MonotonicTime deadline{};
+    const protocol::PeerInfo* peer = nullptr;
   };
 
   void answer_all();
-  bool decode(Asked& asked) const;
+  bool decode(const rpc::IncomingRequest& request, Asked& asked) const;
+  void hand_on(Asked& asked);
   bool answer(Asked& asked);
 
   ShardRouter& router_;

@@ -7,16 +7,11 @@ namespace grey::cluster {
 
 class OwnedRequest {
  public:
-  OwnedRequest() = default;
-  explicit OwnedRequest(const rpc::IncomingRequest& request) { assign(request); }
-
-  /// Keeps this one instead, in the memory that it has.
-  void assign(const rpc::IncomingRequest& request) {
-    request_ = request;
-    tenant_ = request.tenant;
-    baggage_ = request.trace.baggage;
-    body_ = request.chunked.size() == 0 ? request.body : ByteView();
-  }
+  explicit OwnedRequest(const rpc::IncomingRequest& request)
+      : request_(request),
+        tenant_(request.tenant),
+        baggage_(request.trace.baggage),
+        body_(request.chunked.empty() ? request.body : ByteView()) {}
 
   /// As it came; valid as long as this is, and as nothing is moved. Its `peer` is valid while the
   /// responder is wanted.
@@ -27,7 +22,6 @@ class OwnedRequest {
     if (view.chunked.size() == 0) view.body = body_;
     return view;
   }
-  std::uint32_t method() const noexcept { return request_.method; }
   MonotonicTime deadline() const noexcept { return request_.deadline; }
   std::size_t size_bytes() const noexcept { return tenant_.size() + request_.body.size(); }
 

@@ -97,6 +97,11 @@ class StoreNode final : private CoordinatorEnvironment,
 
   /// A request of another node's coordinator, for a range of this shard.
   void on_peer_request(const ReplicaRequest& request, Replica::ReplyCallback&& reply);
+  /// Has the processor fetch what coordinator and replica keep of a range, both at once.
+  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept {
+    coordinator_.fetch(range);
+    replica_.fetch(range);
+  }
   /// Has the processor fetch what these requests, fetched_together_max at most, are going to need.
   /// One by one each would wait for memory half a dozen times. Changes nothing, and checks nothing.
   void fetch(std::span<const ReplicaRequest> requests) const;
@@ -158,11 +163,6 @@ class StoreNode final : private CoordinatorEnvironment,
   Ballot mint_above(RangeToken range, std::uint64_t round) override;
   void fenced(std::uint64_t fence, Result<Ballot> result) override;
   Placement placement_in(RangeToken range) const;
-  /// Has the processor fetch what coordinator and replica keep of a range, both at once.
-  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept {
-    coordinator_.fetch(range);
-    replica_.fetch(range);
-  }
   void run_local();
   void serve_local(const RequestId& id, const ReplicaRequest& request);
   void arm();
