@@ -13,6 +13,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -71,6 +72,12 @@ struct EngineCounters {
   std::uint64_t scrub_bytes = 0;               // read for them
 };
 
+/// What a quick look at a key has found (BlockingReader::peek).
+struct Peeked {
+  bool is_known = false;  // else it takes a get() to tell
+  std::optional<Bytes> value = {};
+};
+
 /// The engine's data inside a job, on a thread of the engine's. Each call sees all commits whose
 /// completion was delivered before the job was handed over, and possibly later ones.
 class BlockingReader {
@@ -80,6 +87,10 @@ class BlockingReader {
   virtual Result<std::optional<Bytes>> get(ByteView key) = 0;
   virtual Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
                                 std::size_t bytes_max) = 0;
+  /// What get() would find for each of `keys`, in their order, for less than that many gets cost.
+  /// Leaves unknown what would hold up the others: values of more than `value_bytes_max`, what has
+  /// to be waited for, and whatever cannot be read.
+  virtual std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) = 0;
 };
 /// Many reads that make one result. Runs on another thread than the executor's: it touches nothing
 /// but the reader, what it owns, and what never changes.

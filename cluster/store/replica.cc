@@ -5,7 +5,6 @@
 
 #include "base/check.h"
 #include "cluster/register/record_codec.h"
-#include "cluster/store/stored_key.h"
 #include "cluster/store/stored_record.h"
 #include "storage/record_frame.h"
 
@@ -18,11 +17,6 @@ constexpr std::size_t room = storage::record_frame_bytes;
 Bytes seal(ByteView key, Bytes payload, std::uint16_t version) {
   storage::seal_record_in_place(version, key, payload);
   return payload;
-}
-
-std::size_t value_bytes_of(const ReplicaRequest& request) {
-  const Record* record = record_of(request);
-  return record == nullptr ? 0 : record->value.size();
 }
 
 }  // namespace
@@ -338,81 +332,6 @@ Replica::Entry& Replica::entry_of(const KeyName& key) {
   cached_bytes_ += size_of(entry);
   load(entry);
   return entry;
-}
-
-void Replica::load(Entry& entry) {
-  entry.calls_open = 1;  // so it is not evicted
-  auto stored = std::make_shared<StoredKey>(entry.key);
-  engine_.run(
-      [stored, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
-        return stored->read(reader, large_bytes);
-      },
-      [this, alive = std::weak_ptr(alive_), stored](const Result<Bytes>& read) {
-        if (alive.expired()) return;
-        Entry& loading = entries_.at(stored->name.packed);
-        const std::size_t size_before = size_of(loading);
-        if (read) stored->open(*read);
-        loading.load_error = read ? stored->error : read.error().code;
-        loading.state = {stored->promised.value_or(Ballot()), std::move(stored->accepted.record)};
-        loading.digest = stored->accepted.digest;
-        loading.value_left_out = stored->value_left_out;
-        loading.promise_stored = stored->promised.has_value();
-        loading.tombstone_stored = loading.state.accepted.kind == RecordKind::tombstone;
-        loading.calls_open = 0;
-        cached_bytes_ += size_of(loading) - size_before;
-        on_loaded(stored->name.packed);
-      });
-}
-
-void Replica::on_loaded(ByteView packed) {
-  Entry& entry = entries_.at(packed);
-  if (entry.load_error == ErrorCode::storage_corrupt) {
-    ++counters_.faulty_records;
-    const RangeToken range = entry.waiting.front().request.range;
-    // A sum that still counts the record would hide it from repair.
-    leaves_.doubt(range, entry.key.token);
-    if (on_fault_) on_fault_(range, entry.key.token);
-    if (options_.bugs.has(PlantedBug::faulty_record_is_absent)) {
-      const std::size_t size_before = size_of(entry);
-      entry.load_error = ErrorCode::ok;
-      entry.state = {};
-      cached_bytes_ += size_of(entry) - size_before;
-    }
-  } else if (entry.state.accepted.ballot > entry.state.promised) {
-    entry.state.promised = entry.state.accepted.ballot;
-  }
-  serve_waiting(packed);
-}
-
-void Replica::serve_waiting(ByteView packed) {
-  Entry& entry = entries_.at(packed);
-  // Still counted as waiting while it answers: it must not be evicted meanwhile, and requests made
-  // from inside an answer line up behind those that wait.
-  entry.calls_open = 1;
-  const std::weak_ptr<char> alive = alive_;
-  std::size_t served = 0;
-  while (served < entry.waiting.size() && entry.calls_open == 1) {
-    if (needs_value(entry, entry.waiting[served].request)) {
-      load_value(entry);  // and then it is the first
-      break;
-    }
-    Waiting next = std::move(entry.waiting[served++]);
-    const std::size_t bytes = value_bytes_of(next.request);
-    --loading_;
-    (is_large(bytes) ? large_bytes_ : loading_bytes_) -= bytes;
-    serve(entry, next.request, std::move(next.reply));
-    if (alive.expired() || failed_) return;
-  }
-  entry.waiting.erase(entry.waiting.begin(),
-                      entry.waiting.begin() + static_cast<std::ptrdiff_t>(served));
-  if (--entry.calls_open > 0) return;  // one of them waits for the engine, and the rest behind it
-  leave_out_value(entry);
-  if (std::exchange(entry.load_error, ErrorCode::ok) != ErrorCode::ok &&
-      entry.changed_in <= durable_number_) {
-    // What could not be read is read anew next time: the fault may have been the reading.
-    drop(entry);
-  }
-  evict();
 }
 
 // To move it to the front of its list would touch its neighbours, which are seldom in the

@@ -24,6 +24,7 @@
 #include "cluster/store/gated_answers.h"
 #include "cluster/store/known_lives.h"
 #include "cluster/store/leaf_keeper.h"
+#include "cluster/store/stored_key.h"
 #include "cluster/store/tombstone_keeper.h"
 #include "metrics/histogram.h"
 #include "storage/engine.h"
@@ -198,7 +199,10 @@ class Replica {
 
   Entry& entry_of(const KeyName& key);
   void load(Entry& entry);
+  void load_wanted();
+  void load_alone(const KeyName& key);
   void load_value(Entry& entry);
+  void take_loaded(StoredKey& stored);
   void on_loaded(ByteView packed);
   void serve_waiting(ByteView packed);
   void keep_waiting(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
@@ -226,6 +230,10 @@ class Replica {
   void leave_out_value(Entry& entry);
   /// The request cannot be served before load_value().
   static bool needs_value(const Entry& entry, const ReplicaRequest& request);
+  static std::size_t value_bytes_of(const ReplicaRequest& request) {
+    const Record* record = record_of(request);
+    return record == nullptr ? 0 : record->value.size();
+  }
   bool is_large(std::size_t value_bytes) const noexcept {
     return value_bytes >= options_.large_value_bytes;
   }
@@ -268,6 +276,7 @@ class Replica {
   // Where memory is short, who has not been asked for lately is here, without its value. To vote on
   // the next write takes the rest only.
   std::list<Entry> old_;
+  std::vector<StoredKey> wanted_;  // to be loaded together
   std::size_t cached_bytes_ = 0;
   std::size_t old_bytes_ = 0;
 

@@ -185,8 +185,11 @@ TEST_F(ReplicaStore, ATinyCacheForgetsOnlyWhatTheEngineHas) {
     accept(key, at(2), key);
     prepare(key, at(3));
   }
-  for (int i = 0; i < 50; ++i) executor_.run_one();
-  EXPECT_GT(replica_->cached_bytes(), 0U);  // nothing is durable yet, so everything stays
+  const std::size_t loading_bytes = replica_->cached_bytes();
+  while (replica_->counters().changes < 100) ASSERT_TRUE(executor_.run_one());
+  ASSERT_EQ(answers_, 0);
+  EXPECT_GT(replica_->cached_bytes(),
+            loading_bytes);  // nothing is durable yet, so everything stays
   run();
   EXPECT_EQ(replica_->cached_bytes(), 0U);
   for (int i = 0; i < 50; ++i) {

@@ -10,10 +10,34 @@ Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes) 
   auto stored = reader.get(record_storage_key(name));
   if (!stored) note(stored.error());
   if (!stored || !*stored) return {};
+  // Nothing at all is what is left of a value whose file is gone: that is no absent record.
+  if ((*stored)->empty()) note({ErrorCode::storage_corrupt, {}});
   if ((*stored)->size() < large_bytes) return **std::move(stored);
   open(**stored);
   value_left_out = !std::exchange(accepted.record.value, {}).empty();
   return {};
+}
+
+Bytes StoredKey::read_small(storage::BlockingReader& reader, std::span<StoredKey> keys,
+                            std::size_t large_bytes) {
+  constexpr std::size_t small_bytes_max = 4096;
+  std::vector<Bytes> wanted;
+  wanted.reserve(2 * keys.size());
+  for (const StoredKey& key : keys) {
+    wanted.push_back(promise_storage_key(key.name));
+    wanted.push_back(record_storage_key(key.name));
+  }
+  const auto peeked = reader.peek(wanted, std::min(small_bytes_max, large_bytes - 1));
+  Bytes records;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const storage::Peeked& promise = peeked[2 * i];
+    const storage::Peeked& record = peeked[2 * i + 1];
+    if (!promise.is_known || !record.is_known || record.value == "") continue;
+    if (promise.value) keys[i].open_promise(wanted[2 * i], *promise.value);
+    keys[i].read_bytes = record.value ? record.value->size() : 0;
+    if (record.value) records += *record.value;
+  }
+  return records;
 }
 
 void StoredKey::open(ByteView read) {
@@ -27,8 +51,11 @@ void StoredKey::read_promise(storage::BlockingReader& reader) {
   const Bytes key = promise_storage_key(name);
   const auto stored = reader.get(key);
   if (!stored) return note(stored.error());
-  if (!*stored) return;
-  const auto opened = storage::open_record(key, **stored, promise_version);
+  if (*stored) open_promise(key, **stored);
+}
+
+void StoredKey::open_promise(ByteView key, ByteView stored) {
+  const auto opened = storage::open_record(key, stored, promise_version);
   if (!opened) return note(opened.error());
   const auto ballot = decode_promise(opened->payload);
   if (!ballot) return note(ballot.error());

@@ -2,6 +2,7 @@
 #pragma once
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "cluster/store/stored_record.h"
@@ -17,9 +18,14 @@ class StoredKey {
   /// The job. Returns the stored record, for open(): as a result it counts against the engine's
   /// bound. One of `large_bytes` or more is checked right here instead, and its value left out.
   Bytes read(storage::BlockingReader& reader, std::size_t large_bytes);
+  /// The job for several, of which it reads those that are quickly read; the others are left as
+  /// they are. Returns their stored records, one behind the other.
+  static Bytes read_small(storage::BlockingReader& reader, std::span<StoredKey> keys,
+                          std::size_t large_bytes);
   void open(ByteView read);
 
   const KeyName name;
+  std::optional<std::size_t> read_bytes;  // its part of what read_small() has returned
   /// Why one of the two cannot be had; the other one is here all the same. storage_corrupt only if
   /// nothing else went wrong: what is mended then must not lose what could not be read just now.
   ErrorCode error = ErrorCode::ok;
@@ -29,6 +35,7 @@ class StoredKey {
 
  private:
   void read_promise(storage::BlockingReader& reader);
+  void open_promise(ByteView key, ByteView stored);
   void note(const Error& failure) noexcept;
 };
 

@@ -218,6 +218,15 @@ class MemoryEngine::JobReader final : public BlockingReader {
     for (auto& entry : page.entries) disk_.maybe_rot(entry.value);
     return page;
   }
+  std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override {
+    std::vector<Peeked> peeked;
+    for (const Bytes& key : keys) {
+      const Bytes* found = disk_.map_.find(key, at_);
+      const bool is_large = found != nullptr && found->size() > value_bytes_max;
+      peeked.push_back(is_large ? Peeked() : Peeked{true, *get(key)});
+    }
+    return peeked;
+  }
 
  private:
   MemoryDisk& disk_;

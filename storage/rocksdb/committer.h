@@ -78,6 +78,8 @@ class Committer {
   /// For readers of RocksDB, of one key or of many: waits until it has all that was answered. Fails
   /// with the reason if it refuses what is to be read. From any thread but those of executors.
   Status make_readable(std::optional<ByteView> key);
+  /// Whether it has all that was answered of these keys. From any thread.
+  bool are_readable(std::span<const Bytes> keys) const { return !unapplied_.concerns_any(keys); }
 
   /// From now on the thread writes everything: the loop does not run any more, or others commit,
   /// too, who would have to wait for it. From the loop's thread, or while it does not run.

@@ -75,6 +75,28 @@ Result<std::optional<Bytes>> read_one(const Source& from, ByteView key,
   return from.values.read(std::move(stored));
 }
 
+// Keys that are looked for together share the way through each table's index and filter.
+std::vector<Peeked> read_small(rocksdb::DB& database, std::span<const Bytes> keys,
+                               std::size_t value_bytes_max) {
+  const std::vector<rocksdb::Slice> wanted(keys.begin(), keys.end());
+  std::vector<rocksdb::PinnableSlice> stored(keys.size());
+  std::vector<rocksdb::Status> found(keys.size());
+  auto options = read_options(nullptr);
+  options.value_size_soft_limit = 1u << 20;  // who holds many large values is not read to the end
+  database.MultiGet(options, database.DefaultColumnFamily(), keys.size(), wanted.data(),
+                    stored.data(), found.data());
+  std::vector<Peeked> peeked(keys.size());
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const ByteView value = stored[i].ToStringView();
+    if (found[i].IsNotFound()) {
+      peeked[i].is_known = true;
+    } else if (found[i].ok() && value.size() <= value_bytes_max && !is_marked(value)) {
+      peeked[i] = {true, Bytes(value)};
+    }
+  }
+  return peeked;
+}
+
 struct Range {
   Bytes first, last;
   std::size_t entries_max, bytes_max;
@@ -134,6 +156,11 @@ class Reader final : public BlockingReader {
                         std::size_t bytes_max) override {
     if (!make_readable(std::nullopt)) return std::unexpected(readable_.error());
     return read_page(from_, {Bytes(first), Bytes(last), entries_max, bytes_max}, snapshot_);
+  }
+  std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override {
+    if (!committer_.are_readable(keys)) return std::vector<Peeked>(keys.size());
+    gets_ += keys.size();
+    return read_small(from_.database, keys, value_bytes_max);
   }
   /// Fails if RocksDB has refused something that was to be read.
   const Status& readable() const noexcept { return readable_; }

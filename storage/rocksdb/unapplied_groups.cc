@@ -54,7 +54,14 @@ bool UnappliedGroups::is_due() const {
 
 bool UnappliedGroups::concerns(std::optional<ByteView> key) const {
   const std::lock_guard lock(mutex_);
-  return key ? changes(*key) : !groups_.empty();
+  return key ? changes([&](ByteView changed) { return changed == *key; }) : !groups_.empty();
+}
+
+bool UnappliedGroups::concerns_any(std::span<const Bytes> keys) const {
+  std::vector<ByteView> sorted(keys.begin(), keys.end());
+  std::ranges::sort(sorted);
+  const std::lock_guard lock(mutex_);
+  return changes([&](ByteView changed) { return std::ranges::binary_search(sorted, changed); });
 }
 
 Status UnappliedGroups::wait(const std::function<void()>& make_known) {
@@ -70,10 +77,11 @@ Status UnappliedGroups::wait(const std::function<void()>& make_known) {
   return std::unexpected(*refusal_);
 }
 
-bool UnappliedGroups::changes(ByteView key) const {
+template <typename IsWanted>
+bool UnappliedGroups::changes(const IsWanted& is_wanted) const {
   return std::ranges::any_of(groups_, [&](const Group& group) {
     return std::ranges::any_of(group.commits, [&](const WriteBatch& commit) {
-      return std::ranges::any_of(commit.changes(), [&](const auto& c) { return c.key == key; });
+      return std::ranges::any_of(commit.changes(), [&](const auto& c) { return is_wanted(c.key); });
     });
   });
 }

@@ -41,13 +41,15 @@ class UnappliedGroups {
 
   /// Whether a reader has to wait() for what is here; `key`: it looks at no other.
   bool concerns(std::optional<ByteView> key) const;
+  bool concerns_any(std::span<const Bytes> keys) const;
   /// Makes what is here due, and waits until RocksDB has it. Fails with the reason if it refuses
   /// from now on.
   /// `make_known` is called in between: whoever applies them may sleep.
   Status wait(const std::function<void()>& make_known);
 
  private:
-  bool changes(ByteView key) const;
+  template <typename IsWanted>
+  bool changes(const IsWanted& is_wanted) const;
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;

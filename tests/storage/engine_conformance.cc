@@ -187,6 +187,27 @@ TEST_P(EngineConformance, AJobReadsWhatWasCommittedBefore) {
   EXPECT_EQ(joined, Result<Bytes>("more:5,6,7,absent"));
 }
 
+TEST_P(EngineConformance, APeekTellsOfSmallValuesInTheOrderAsked) {
+  WriteBatch batch;
+  batch.put("small", "12345");
+  batch.put("empty", "");
+  batch.put("too long", "123456");
+  batch.put("large", Bytes(9000, 'x'));
+  batch.put("removed", "x");
+  ASSERT_TRUE(on().commit(std::move(batch)));
+  ASSERT_TRUE(on().remove("removed"));
+  ASSERT_EQ(on().get("removed"), absent);  // so nothing has to be waited for any more
+  const Result<Bytes> joined = on().run([](BlockingReader& reader) -> Result<Bytes> {
+    const std::vector<Bytes> keys = {"small", "never",   "too long", "empty",
+                                     "large", "removed", "small"};
+    Bytes out;
+    for (const Peeked& p : reader.peek(keys, 5))
+      out += (p.is_known ? p.value.value_or("-") : "?") + ",";
+    return out;
+  });
+  EXPECT_EQ(joined, Result<Bytes>("12345,-,?,,?,-,12345,"));
+}
+
 TEST_P(EngineConformance, AJobsErrorIsItsResult) {
   const Result<Bytes> failed =
       on().run([](BlockingReader&) -> Result<Bytes> { return fail(ErrorCode::storage_corrupt); });

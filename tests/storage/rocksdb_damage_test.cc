@@ -148,6 +148,29 @@ TEST_F(RocksDbDamage, ADamagedTableIsFoundInTheBackground) {
   EXPECT_THAT(bad_files_.front().detail, HasSubstr(".sst"));
 }
 
+TEST_F(RocksDbDamage, APeekTakesNothingThatIsDamagedForAbsent) {
+  fill();
+  engine_.reset();
+  const std::string table = newest_file(".sst");
+  const std::size_t size = std::filesystem::file_size(table);
+  std::vector<Bytes> keys;
+  for (int number = 1000; number < 2000; ++number) keys.push_back("n" + std::to_string(number));
+  int unknown = 0;
+  // Closer together at the end, where filter and index are.
+  for (std::size_t from_end = 500; from_end < size; from_end += from_end / 8) {
+    flip(table, size - from_end);
+    if (reopening() == ErrorCode::ok) {
+      for (const Peeked& peeked : peek(keys)) {
+        ASSERT_EQ(peeked.is_known, peeked.value.has_value()) << from_end;
+        unknown += peeked.is_known ? 0 : 1;
+      }
+    }
+    engine_.reset();
+    flip(table, size - from_end);
+  }
+  EXPECT_GT(unknown, 0);
+}
+
 TEST_F(RocksDbDamage, AReadThatFailsHasTheTableCheckedAtOnce) {
   fill();
   engine_.reset();

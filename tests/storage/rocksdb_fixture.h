@@ -74,6 +74,18 @@ class RocksDbFixture : public testing::Test {
     executor_.run_until([&] { return result.has_value(); });
     return *std::move(result);
   }
+  std::vector<Peeked> peek(const std::vector<Bytes>& keys) {
+    std::vector<Peeked> peeked;
+    bool is_done = false;
+    engine_->run(
+        [&](BlockingReader& reader) {
+          peeked = reader.peek(keys, 4000);
+          return Bytes();
+        },
+        [&](const Result<Bytes>&) { is_done = true; });
+    executor_.run_until([&] { return is_done; });
+    return peeked;
+  }
   bool holds(int number) {
     const auto value = get(number);
     EXPECT_TRUE(value) << value.error().message();

@@ -57,6 +57,16 @@ TEST_F(RocksDbOnLoop, WhatWasAnsweredIsReadAtOnce) {
   EXPECT_EQ((*page)->entries, (std::vector<KeyValue>{{"k", "seen"}}));
 }
 
+TEST_F(RocksDbOnLoop, APeekTellsNothingOlderThanWhatWasAnsweredAndNoReference) {
+  hand_over();
+  for (std::size_t i = 1; i < 50; ++i) {
+    const Bytes value(i % 10 == 0 ? 9000 : i, 'v');
+    change("k", value);
+    const Peeked peeked = peek({"z", "k", "a"}).at(1);
+    EXPECT_TRUE(!peeked.is_known || peeked.value == value) << i;
+  }
+}
+
 TEST_F(RocksDbOnLoop, LargeValuesAndOthersGoToTheThreadAndKeepTheirOrder) {
   hand_over();
   for (int round = 0; round < 30; ++round) {

@@ -1,0 +1,130 @@
+// Keys that are not in memory: from the engine to the requests that wait for them. Those that a
+// turn of the loop asks for share a job, since a job, and the way into the engine's files, cost
+// more than a small record. What is large or out of the ordinary gets one of its own afterwards.
+#include <memory>
+#include <utility>
+
+#include "cluster/store/replica.h"
+
+namespace grey::cluster {
+
+// Where each of them is a read of the device, the last one waits for all.
+static constexpr std::size_t loaded_together_max = 16;
+
+void Replica::load(Entry& entry) {
+  entry.calls_open = 1;  // so it is not evicted
+  wanted_.reserve(loaded_together_max);
+  wanted_.emplace_back(entry.key);
+  if (wanted_.size() == loaded_together_max) return load_wanted();
+  if (wanted_.size() > 1) return;
+  executor_.post([this, alive = std::weak_ptr(alive_)] {
+    if (!alive.expired() && !wanted_.empty()) load_wanted();
+  });
+}
+
+void Replica::load_wanted() {
+  if (wanted_.size() == 1) {
+    load_alone(wanted_.front().name);
+    return wanted_.clear();
+  }
+  auto keys = std::make_shared<std::vector<StoredKey>>(std::exchange(wanted_, {}));
+  engine_.run(
+      [keys, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
+        return StoredKey::read_small(reader, *keys, large_bytes);
+      },
+      [this, alive = std::weak_ptr(alive_), keys](const Result<Bytes>& read) {
+        std::size_t at = 0;
+        for (StoredKey& key : *keys) {
+          if (alive.expired() || failed_) return;
+          if (!read || !key.read_bytes) {
+            load_alone(key.name);
+            continue;
+          }
+          key.open(ByteView(*read).substr(at, *key.read_bytes));
+          at += *key.read_bytes;
+          take_loaded(key);
+        }
+      });
+}
+
+void Replica::load_alone(const KeyName& key) {
+  auto stored = std::make_shared<StoredKey>(key);
+  engine_.run([stored, large_bytes = options_.large_value_bytes](
+                  storage::BlockingReader& reader) { return stored->read(reader, large_bytes); },
+              [this, alive = std::weak_ptr(alive_), stored](const Result<Bytes>& read) {
+                if (alive.expired()) return;
+                if (read) {
+                  stored->open(*read);
+                } else {
+                  stored->error = read.error().code;
+                }
+                take_loaded(*stored);
+              });
+}
+
+void Replica::take_loaded(StoredKey& stored) {
+  Entry& entry = entries_.at(stored.name.packed);
+  cached_bytes_ -= size_of(entry);
+  entry.load_error = stored.error;
+  entry.state = {stored.promised.value_or(Ballot()), std::move(stored.accepted.record)};
+  entry.digest = stored.accepted.digest;
+  entry.value_left_out = stored.value_left_out;
+  entry.promise_stored = stored.promised.has_value();
+  entry.tombstone_stored = entry.state.accepted.kind == RecordKind::tombstone;
+  entry.calls_open = 0;
+  cached_bytes_ += size_of(entry);
+  on_loaded(stored.name.packed);
+}
+
+void Replica::on_loaded(ByteView packed) {
+  Entry& entry = entries_.at(packed);
+  if (entry.load_error == ErrorCode::storage_corrupt) {
+    ++counters_.faulty_records;
+    const RangeToken range = entry.waiting.front().request.range;
+    // A sum that still counts the record would hide it from repair.
+    leaves_.doubt(range, entry.key.token);
+    if (on_fault_) on_fault_(range, entry.key.token);
+    if (options_.bugs.has(PlantedBug::faulty_record_is_absent)) {
+      const std::size_t size_before = size_of(entry);
+      entry.load_error = ErrorCode::ok;
+      entry.state = {};
+      cached_bytes_ += size_of(entry) - size_before;
+    }
+  } else if (entry.state.accepted.ballot > entry.state.promised) {
+    entry.state.promised = entry.state.accepted.ballot;
+  }
+  serve_waiting(packed);
+}
+
+void Replica::serve_waiting(ByteView packed) {
+  Entry& entry = entries_.at(packed);
+  // Still counted as waiting while it answers: it must not be evicted meanwhile, and requests made
+  // from inside an answer line up behind those that wait.
+  entry.calls_open = 1;
+  const std::weak_ptr<char> alive = alive_;
+  std::size_t served = 0;
+  while (served < entry.waiting.size() && entry.calls_open == 1) {
+    if (needs_value(entry, entry.waiting[served].request)) {
+      load_value(entry);  // and then it is the first
+      break;
+    }
+    Waiting next = std::move(entry.waiting[served++]);
+    const std::size_t bytes = value_bytes_of(next.request);
+    --loading_;
+    (is_large(bytes) ? large_bytes_ : loading_bytes_) -= bytes;
+    serve(entry, next.request, std::move(next.reply));
+    if (alive.expired() || failed_) return;
+  }
+  entry.waiting.erase(entry.waiting.begin(),
+                      entry.waiting.begin() + static_cast<std::ptrdiff_t>(served));
+  if (--entry.calls_open > 0) return;  // one of them waits for the engine, and the rest behind it
+  leave_out_value(entry);
+  if (std::exchange(entry.load_error, ErrorCode::ok) != ErrorCode::ok &&
+      entry.changed_in <= durable_number_) {
+    // What could not be read is read anew next time: the fault may have been the reading.
+    drop(entry);
+  }
+  evict();
+}
+
+}  // namespace grey::cluster
