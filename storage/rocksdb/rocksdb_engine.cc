@@ -12,6 +12,7 @@
 #include "storage/rocksdb/file_watch.h"
 #include "storage/rocksdb/kept_files.h"
 #include "storage/rocksdb/large_puts.h"
+#include "storage/rocksdb/nice_compactions.h"
 #include "storage/rocksdb/opening.h"
 #include "storage/rocksdb/reader_pool.h"
 #include "storage/rocksdb/space_keeper.h"
@@ -205,7 +206,7 @@ Committer::RoomCheck room_check(rocksdb::FileSystem& files, std::string path,
 }  // namespace
 
 // Whoever waits for a small commit or a read goes first. Not by much: on a busy machine the lowest
-// priority is none at all, and compactions, which everybody waits for in the end, keep theirs.
+// priority is none at all.
 static constexpr int niceness_of_large_puts = 5;
 
 // What all ports share.
@@ -363,6 +364,7 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
     tuning.listeners.push_back(
         std::make_shared<BackgroundErrors>(parts->health, mailbox, options.on_background_error));
     tuning.listeners.push_back(parts->flushes);
+    tuning.listeners.push_back(std::make_shared<NiceCompactions>());
     auto database = open_database(tuning, path);
     const auto fatal = parts->health->fatal();
     if (fatal || !database) {
