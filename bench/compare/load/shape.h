@@ -3,10 +3,12 @@
 // each of them once before any of them twice.
 #pragma once
 #include <cstdint>
+#include <numeric>
 #include <vector>
 
 #include "base/bytes.h"
 #include "base/clock.h"
+#include "base/short_bytes.h"
 
 namespace grey::compare {
 
@@ -28,23 +30,34 @@ struct Shape {
 
 class KeyOrder {
  public:
-  explicit KeyOrder(std::uint64_t keys) : keys_(keys) {}
+  explicit KeyOrder(std::uint64_t keys) : keys_(keys) {
+    if (keys == 0) return;
+    while (std::gcd(step_, keys) != 1) ++step_;
+    step_ %= keys;
+  }
   /// The next key's number.
-  std::uint64_t next() noexcept { return step * count_++ % keys_; }
+  std::uint64_t next() noexcept {
+    const std::uint64_t number = next_;
+    next_ += step_;
+    if (next_ >= keys_) next_ -= keys_;
+    return number;
+  }
 
  private:
-  static constexpr std::uint64_t step = 7919;  // prime, and no factor of any number of keys in use
   std::uint64_t keys_;
-  std::uint64_t count_ = 0;
+  std::uint64_t step_ = 7919;
+  std::uint64_t next_ = 0;
 };
 
 /// 16 bytes, whatever the number.
-inline Bytes key_name(std::uint64_t number) {
-  Bytes out = "key/000000000000";
-  for (std::size_t i = out.size() - 1; number > 0; number /= 10, --i) {
-    out[i] = static_cast<char>('0' + number % 10);
+inline ShortBytes key_name(std::uint64_t number) {
+  constexpr ByteView zero = "key/000000000000";
+  ShortBytes name;
+  char* to = name.overwrite(zero.size());
+  for (to += zero.copy(to, zero.size()); number > 0; number /= 10) {
+    *--to = static_cast<char>('0' + number % 10);
   }
-  return out;
+  return name;
 }
 
 /// Keys for compare-and-swap: each hand has its own, so that nobody but itself changes what it has

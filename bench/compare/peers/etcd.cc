@@ -26,7 +26,7 @@ struct Putting {
     return stub.AsyncPut(context, request, queue);
   }
   void ask(std::size_t, Request& request) {
-    request.set_key(key_name(keys.next()));
+    request.set_key(Bytes(key_name(keys.next())));
     request.set_value(value);
   }
   const char* hear(std::size_t, const Response&) { return nullptr; }
@@ -43,7 +43,7 @@ struct Getting {
              grpc::CompletionQueue* queue) {
     return stub.AsyncRange(context, request, queue);
   }
-  void ask(std::size_t, Request& request) { request.set_key(key_name(keys.next())); }
+  void ask(std::size_t, Request& request) { request.set_key(Bytes(key_name(keys.next()))); }
   const char* hear(std::size_t, const Response& response) {
     const bool found = response.kvs_size() == 1 && response.kvs(0).value().size() == value_bytes;
     return found ? nullptr : "the key has another value, or none";
@@ -67,7 +67,7 @@ struct Swapping {
   void ask(std::size_t hand, Request& request) {
     const std::uint64_t number = keys.next(hand);
     under_way[hand] = number;
-    const Bytes key = key_name(number);
+    const Bytes key = Bytes(key_name(number));
     request.Clear();
     rpc::Compare& compare = *request.add_compare();
     compare.set_target(rpc::Compare::MOD);

@@ -1,6 +1,6 @@
 #include "bench/compare/peers/grey_calls.h"
 
-#include <map>
+#include <algorithm>
 
 #include "base/check.h"
 #include "base/random.h"
@@ -34,19 +34,22 @@ class StoreCalls final : public SessionLoad {
       for (const cluster::TopologyNode& node : ring.topology().nodes) {
         const auto endpoint = transport::Endpoint::parse(node.endpoint);
         GREY_CHECK(endpoint.has_value());
-        client.lines[node.id] = &open(endpoint->port, client.id);
+        client.lines.push_back(&open(endpoint->port, client.id));
       }
     }
     for (std::uint64_t key = 0; key < shape.keys; ++key) {
       const auto range = ring.range_of(cluster::token_of(tenant, key_name(key)));
-      homes_.push_back(ring.homes_of(range).front());
+      const auto& nodes = ring.topology().nodes;
+      const auto home =
+          std::ranges::find(nodes, ring.homes_of(range).front(), &cluster::TopologyNode::id);
+      homes_.push_back(static_cast<std::uint8_t>(home - nodes.begin()));
     }
   }
 
  private:
   struct Client {
     ClientId id;
-    std::map<NodeId, Line*> lines;
+    std::vector<Line*> lines;  // in the order of the topology's nodes
     std::uint64_t sequence = 0;
   };
   struct Hand {
@@ -59,7 +62,7 @@ class StoreCalls final : public SessionLoad {
     Hand& hand = hands_[number];
     const bool swaps = shape_.operation == Operation::cas;
     hand.key = swaps ? own_keys_.next(number) : keys_.next();
-    const Bytes key = key_name(hand.key);
+    const ShortBytes key = key_name(hand.key);
     protocol::RequestOptions options{.reply_bytes_max = 1024, .tenant = tenant};
     Line& line = *client.lines.at(homes_[hand.key]);
     head_.clear();
@@ -113,7 +116,7 @@ class StoreCalls final : public SessionLoad {
   Versions& versions_;
   std::vector<Hand> hands_;
   std::vector<Client> clients_;
-  std::vector<NodeId> homes_;  // of each key
+  std::vector<std::uint8_t> homes_;  // of each key, among the lines
   Bytes head_;
 };
 

@@ -43,13 +43,13 @@ class LibraryLoad {
     const MonotonicTime asked_at = clock_.now();
     if (shape_.operation == Operation::get) {
       client.async_get(
-          key_name(keys_.next()),
+          Bytes(key_name(keys_.next())),
           [this, &client, asked_at](const boost::system::error_code& error, const GetResult&) {
             hear(client, asked_at, error);
           });
     } else {
       client.async_put(
-          key_name(keys_.next()), value_,
+          Bytes(key_name(keys_.next())), value_,
           [this, &client, asked_at](const boost::system::error_code& error, const WriteResult&) {
             hear(client, asked_at, error);
           });
