@@ -48,8 +48,8 @@ cluster::Topology topology_of(const protocol::ClusterInfo& info) {
 
 class Generator final : public OpenLoop, private rpc::CallSink {
  public:
-  Generator(std::size_t value_bytes, std::uint64_t seed)
-      : random_(seed), value_(Bytes(value_bytes, 'v')) {
+  Generator(std::size_t value_bytes, std::uint64_t keys, std::uint64_t seed)
+      : random_(seed), value_(Bytes(value_bytes, 'v')), keys_(keys) {
     auto made = transport::asio::AsioTransport::create(context_.get_executor());
     GREY_CHECK(made.has_value());
     transport_ = std::move(*made);
@@ -76,6 +76,8 @@ class Generator final : public OpenLoop, private rpc::CallSink {
 
   Random random_;
   SharedBytes value_;
+  const std::uint64_t keys_;
+  std::uint64_t puts_ = 0;
   boost::asio::io_context context_{1};
   std::unique_ptr<transport::Transport> transport_;
   ClientId identity_;
@@ -155,13 +157,15 @@ void Generator::run_until(const std::function<bool()>& done, Duration limit) {
   while (!done() && transport_->now() < end) context_.run_one_for(milliseconds(10));
 }
 
-// A new key, its home, and the request up to the value's bytes: what a put costs before it is sent.
+// The next key, its home, and the request up to the value's bytes: what a put costs before it is
+// sent.
 void Generator::prepare() {
-  key_ = "load/" + std::to_string(identity_.low) + "/" + std::to_string(++sequence_);
+  key_ = "load/" + std::to_string(identity_.low) + "/" +
+         std::to_string(keys_ == 0 ? puts_ : puts_ % keys_);
   home_ = ring_->homes_of(ring_->range_of(cluster::token_of(tenant, key_))).front();
   protocol::PutRequest request;
   request.key = key_;
-  request.operation = {identity_, sequence_};
+  request.operation = {identity_, ++sequence_};
   request.window = {ring_->topology().epoch, {}, std::uint64_t{1} << 20};
   request.value = value_.view();
   head_.clear();
@@ -169,6 +173,7 @@ void Generator::prepare() {
 }
 
 void Generator::put(MonotonicTime due) {
+  ++puts_;
   ++tally_.offered;
   ++outstanding_;
   due_.push_back(due);
@@ -212,6 +217,7 @@ void Generator::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   const Duration delay = now - due_[cookie];
   if (reply.ok() && delay <= put_timeout) {
     ++tally_.in_time;
+    tally_.within_run += now <= end_ ? 1 : 0;
     tally_.delays_us.push_back(static_cast<std::uint32_t>(delay / std::chrono::microseconds(1)));
   } else if (reply.code == ErrorCode::overloaded) {
     ++(reply.answered ? tally_.overloaded : tally_.not_sent);
@@ -261,13 +267,13 @@ double Generator::closed_loop_rate(std::size_t outstanding, Duration length) {
   run_until([this] { return transport_->now() >= end_ && outstanding_ == 0; },
             length + put_timeout + seconds(5));
   tally_.length = length;
-  return tally_.per_second(tally_.in_time);
+  return tally_.goodput();
 }
 
 }  // namespace
 
-double Tally::per_second(std::uint64_t count) const {
-  return static_cast<double>(count) / std::chrono::duration<double>(length).count();
+double Tally::goodput() const {
+  return static_cast<double>(within_run) / std::chrono::duration<double>(length).count();
 }
 
 double Tally::percentile_ms(double part) const {
@@ -281,6 +287,7 @@ double Tally::percentile_ms(double part) const {
 void Tally::add(const Tally& more) {
   offered += more.offered;
   in_time += more.in_time;
+  within_run += more.within_run;
   overloaded += more.overloaded;
   not_sent += more.not_sent;
   expired += more.expired;
@@ -289,8 +296,8 @@ void Tally::add(const Tally& more) {
 }
 
 Result<std::unique_ptr<OpenLoop>> OpenLoop::connect(const std::vector<std::string>& endpoints,
-                                                    std::size_t value_bytes) {
-  auto generator = std::make_unique<Generator>(value_bytes, system_seed());
+                                                    std::size_t value_bytes, std::uint64_t keys) {
+  auto generator = std::make_unique<Generator>(value_bytes, keys, system_seed());
   if (const Status joined = generator->join(endpoints); !joined) {
     return std::unexpected(joined.error());
   }

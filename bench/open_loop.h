@@ -1,7 +1,7 @@
 // Puts on a schedule that waits for nobody, straight over rpc channels to the first replica of each
 // key: what becomes of each is counted, and nothing is tried again.
 //
-// Blocking; one thread. Keys and values are new ones each time.
+// Blocking; one thread.
 #pragma once
 #include <cstdint>
 #include <memory>
@@ -17,6 +17,7 @@ namespace grey::bench {
 struct Tally {
   std::uint64_t offered = 0;
   std::uint64_t in_time = 0;             // carried out before the deadline
+  std::uint64_t within_run = 0;          // of those, before the last one was due
   std::uint64_t overloaded = 0;          // answered so
   std::uint64_t not_sent = 0;            // no room in the generator's own queue to the node
   std::uint64_t expired = 0;             // answered deadline_exceeded, or the deadline came first
@@ -28,16 +29,18 @@ struct Tally {
 
   std::uint64_t ended() const { return in_time + overloaded + not_sent + expired + other; }
   std::uint64_t unanswered() const { return offered - ended(); }
-  double per_second(std::uint64_t count) const;
+  /// Puts a second. What is worked off afterwards does not count: that would reward a long queue.
+  double goodput() const;
   double percentile_ms(double part) const;
   void add(const Tally& more);
 };
 
 class OpenLoop {
  public:
-  /// Connects to all nodes and asks where the keys are.
+  /// Connects to all nodes and asks where the keys are. Puts go round in so many `keys`; 0: each
+  /// has a new one.
   static Result<std::unique_ptr<OpenLoop>> connect(const std::vector<std::string>& endpoints,
-                                                   std::size_t value_bytes);
+                                                   std::size_t value_bytes, std::uint64_t keys);
   virtual ~OpenLoop() = default;
 
   /// `per_second` puts a second for `length`, out of a schedule of `schedule_factor` times as many;

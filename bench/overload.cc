@@ -40,6 +40,7 @@ struct Shape {
   std::string transport = "auto";
   std::string config;  // YAML for the nodes
   std::size_t value_bytes = 100;
+  std::uint64_t keys = 0;
   int rounds = 5;
   int phase_s = 5;
   bool json = false;
@@ -65,11 +66,11 @@ void must(const Status& status) {
 // The greatest goodput that any load brings.
 double find_peak(OpenLoop& loop, const Shape& shape, double guess) {
   double best = 0;
-  double load = guess / 4;
+  double load = guess * 0.8;
   int worse = 0;
   while (worse < 3) {
     const Tally tally = loop.run(load, 3, seconds(std::max(2, shape.phase_s / 2)));
-    const double goodput = tally.per_second(tally.in_time);
+    const double goodput = tally.goodput();
     std::fprintf(stderr, "  offered %8.0f/s  carried out %8.0f/s\n", load, goodput);
     worse = goodput > best * 1.02 ? 0 : worse + 1;
     best = std::max(best, goodput);
@@ -107,7 +108,7 @@ int run(const Shape& shape) {
       must(cluster->wait_until_listening(node.id));
       endpoints.push_back("127.0.0.1:" + std::to_string(node.port));
     }
-    auto loop = OpenLoop::connect(endpoints, shape.value_bytes);
+    auto loop = OpenLoop::connect(endpoints, shape.value_bytes, shape.keys);
     if (!loop) must(std::unexpected(loop.error()));
     OpenLoop& generator = **loop;
     const double guess = generator.closed_loop_rate(256, seconds(3));
@@ -122,7 +123,7 @@ int run(const Shape& shape) {
       for (const double part : {1.0, 1.25}) {
         std::this_thread::sleep_for(milliseconds(500));
         const Tally tally = generator.run(part * found, 3, seconds(shape.phase_s));
-        best = std::max(best, tally.per_second(tally.in_time));
+        best = std::max(best, tally.goodput());
       }
       return best;
     };
@@ -138,12 +139,12 @@ int run(const Shape& shape) {
       const double after = at_peak();
       peak = (before + after) / 2;
       before = after;
-      round.share = tally.per_second(tally.in_time) / peak;
+      round.share = tally.goodput() / peak;
       rounds.push_back(round);
       total.add(tally);
       std::fprintf(stderr,
                    "round %d of %d: %.0f of %.0f/s, %.0f %%; the generator took %.2f processors\n",
-                   i + 1, shape.rounds, tally.per_second(tally.in_time), peak, round.share * 100,
+                   i + 1, shape.rounds, tally.goodput(), peak, round.share * 100,
                    std::chrono::duration<double>(tally.processor) / tally.length);
     }
   }
@@ -211,6 +212,9 @@ int main(int argc, char** argv) {
       ->capture_default_str();
   app.add_option("--node-config", shape.config, "YAML appended to the nodes' configuration");
   app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
+  app.add_option("--keys", shape.keys,
+                 "that the puts go round in; 0: each has a new one, and compactions come and go")
+      ->capture_default_str();
   app.add_option("--rounds", shape.rounds, "of overload")->capture_default_str();
   app.add_option("--seconds", shape.phase_s, "of each round")->capture_default_str();
   app.add_flag("--json", shape.json, "print one JSON object");
