@@ -31,6 +31,29 @@ function(grey_module name)
   endif()
 endfunction()
 
+# grey_hot_path(<module> <source>...)
+#
+# The files of a module that every message passes are compiled as one, with much inlining: small
+# files and functions are for readers, and should cost nothing. That gains what link-time
+# optimisation does, which takes a minute for each program. Their private names must differ.
+function(grey_hot_path name)
+  if(GREY_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    return()  # where each file shows that it compiles by itself
+  endif()
+  set(unit ${CMAKE_CURRENT_BINARY_DIR}/hot_path.cc)
+  file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  list(TRANSFORM ARGN REPLACE ".+" "#include \"${folder}/\\0\"\n" OUTPUT_VARIABLE lines)
+  list(JOIN lines "" text)
+  file(CONFIGURE OUTPUT ${unit} CONTENT "${text}")
+  list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE joined)
+  get_target_property(sources grey_${name} SOURCES)
+  list(REMOVE_ITEM sources ${joined})
+  set_property(TARGET grey_${name} PROPERTY SOURCES ${unit} ${sources})
+  # A precompiled header would bring its own limits, without a word.
+  set_source_files_properties(${unit} PROPERTIES SKIP_PRECOMPILE_HEADERS ON
+    COMPILE_OPTIONS "-finline-limit=600;--param=inline-unit-growth=200")
+endfunction()
+
 # grey_test(<target> SOURCES ... [DEPS <module>...] [LIBS ...] [TIMEOUT seconds]
 #           [THREADS | PROCESSES])
 #

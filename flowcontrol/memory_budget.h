@@ -13,11 +13,14 @@
 // that fill it never keep nodes out.
 // Not thread-safe: a budget belongs to one loop.
 #pragma once
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <utility>
+
+#include "base/check.h"
 
 namespace grey::flowcontrol {
 
@@ -87,5 +90,65 @@ class Reservation {
   Pool pool_ = Pool::ingress;
   std::uint64_t bytes_ = 0;
 };
+
+// Inline: every request takes two reservations, and moves them several times.
+
+inline bool MemoryBudget::try_reserve(Pool pool, std::uint64_t bytes,
+                                      std::uint64_t spare_bytes) noexcept {
+  const std::size_t i = index(pool);
+  const std::uint64_t left = limit_[i] - used_[i];
+  if (bytes > left || spare_bytes > left - bytes) {
+    ++refusals_[i];
+    return false;
+  }
+  used_[i] += bytes;
+  used_max_[i] = std::max(used_max_[i], used_[i]);
+  return true;
+}
+
+inline void MemoryBudget::release(Pool pool, std::uint64_t bytes) noexcept {
+  GREY_CHECK(bytes <= used(pool));
+  used_[index(pool)] -= bytes;
+}
+
+inline Reservation::Reservation(MemoryBudget& budget, Pool pool, std::uint64_t bytes,
+                                std::uint64_t spare_bytes) noexcept
+    : pool_(pool) {
+  if (!budget.try_reserve(pool, bytes, spare_bytes)) return;
+  budget_ = &budget;
+  bytes_ = bytes;
+}
+
+inline Reservation& Reservation::operator=(Reservation&& other) noexcept {
+  if (this == &other) return *this;
+  release();
+  budget_ = std::exchange(other.budget_, nullptr);
+  pool_ = other.pool_;
+  bytes_ = std::exchange(other.bytes_, 0);
+  return *this;
+}
+
+inline void Reservation::shrink_to(std::uint64_t bytes) noexcept {
+  if (budget_ == nullptr || bytes >= bytes_) return;
+  budget_->release(pool_, bytes_ - bytes);
+  bytes_ = bytes;
+}
+
+inline void Reservation::absorb(Reservation&& other) noexcept {
+  if (budget_ == nullptr) {
+    *this = std::move(other);
+    return;
+  }
+  if (other.budget_ == nullptr) return;
+  GREY_CHECK(other.budget_ == budget_ && other.pool_ == pool_);
+  bytes_ += std::exchange(other.bytes_, 0);
+  other.budget_ = nullptr;
+}
+
+inline void Reservation::give_back() noexcept {
+  budget_->release(pool_, bytes_);
+  budget_ = nullptr;
+  bytes_ = 0;
+}
 
 }  // namespace grey::flowcontrol

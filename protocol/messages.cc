@@ -10,9 +10,6 @@ namespace {
 
 using msgpack::Reader;
 
-constexpr std::uint64_t max_u16 = 0xffff;
-constexpr std::uint64_t max_u32 = 0xffffffff;
-
 // Opens the envelope: an array of at least `count_min` elements that begins with `kind`. Returns
 // how many elements follow the known ones.
 std::uint32_t open(Reader& in, Kind kind, std::uint32_t count_min) noexcept {
@@ -39,7 +36,9 @@ ErrorCode close(Reader& in, std::uint32_t unknown_elements) noexcept {
   return in.error();
 }
 
-ErrorCode read_code(Reader& in) noexcept { return static_cast<ErrorCode>(in.read_uint(max_u16)); }
+ErrorCode read_code(Reader& in) noexcept {
+  return static_cast<ErrorCode>(in.read_uint(UINT16_MAX));
+}
 
 // Maps of strings to strings only; nested values have no business in baggage.
 ByteView read_baggage(Reader& in) noexcept {
@@ -199,9 +198,9 @@ ErrorCode decode(ByteView payload, const msgpack::Limits& limits, RequestView& o
   const std::uint32_t more = open(in, Kind::request, 9);
   out.request_id = in.read_uint();
   if (out.request_id == 0) in.reject();
-  out.method = static_cast<std::uint32_t>(in.read_uint(max_u32));
-  out.deadline_ms = static_cast<std::uint32_t>(in.read_uint(max_u32));
-  out.reply_bytes_max = static_cast<std::uint32_t>(in.read_uint(max_u32));
+  out.method = static_cast<std::uint32_t>(in.read_uint(UINT32_MAX));
+  out.deadline_ms = static_cast<std::uint32_t>(in.read_uint(UINT32_MAX));
+  out.reply_bytes_max = static_cast<std::uint32_t>(in.read_uint(UINT32_MAX));
   out.tenant = in.read_str(limit::tenant_bytes);
   if (const ErrorCode bad = read_trace(in, out.trace); bad != ErrorCode::ok) return bad;
   if (const ErrorCode bad = read_idempotency(in, out.idempotency); bad != ErrorCode::ok) return bad;
@@ -215,7 +214,7 @@ ErrorCode decode(ByteView payload, const msgpack::Limits& limits, ResponseView& 
   out.request_id = in.read_uint();
   out.code = read_code(in);
   out.detail = in.read_str(limit::detail_bytes);
-  out.retry_after_ms = static_cast<std::uint32_t>(in.read_uint(max_u32));
+  out.retry_after_ms = static_cast<std::uint32_t>(in.read_uint(UINT32_MAX));
   out.body = in.skip();
   return close(in, more);
 }
@@ -223,7 +222,7 @@ ErrorCode decode(ByteView payload, const msgpack::Limits& limits, ResponseView& 
 ErrorCode decode(ByteView payload, const msgpack::Limits& limits, OnewayView& out) noexcept {
   Reader in(payload, limits);
   const std::uint32_t more = open(in, Kind::oneway, 5);
-  out.method = static_cast<std::uint32_t>(in.read_uint(max_u32));
+  out.method = static_cast<std::uint32_t>(in.read_uint(UINT32_MAX));
   out.tenant = in.read_str(limit::tenant_bytes);
   if (const ErrorCode bad = read_trace(in, out.trace); bad != ErrorCode::ok) return bad;
   out.body = in.skip();
