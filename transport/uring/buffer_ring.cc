@@ -26,8 +26,7 @@ Result<std::unique_ptr<BufferRing>> BufferRing::create(Ring& ring, const Options
   const std::size_t ring_bytes = options.count * sizeof(io_uring_buf);
   buffers->entries_.reset(static_cast<io_uring_buf_ring*>(allocate_pages(ring_bytes)));
   std::memset(static_cast<void*>(buffers->entries_.get()), 0, ring_bytes);
-  buffers->data_.reset(
-      static_cast<char*>(allocate_pages(std::size_t{options.count} * options.buffer_bytes)));
+  buffers->data_.reset(static_cast<char*>(allocate_pages(buffers->offset_of(options.count))));
 
   // liburing 2.3 has no io_uring_setup_buf_ring(), which would do this and the allocation.
   io_uring_buf_reg registration{};
@@ -45,8 +44,8 @@ Result<std::unique_ptr<BufferRing>> BufferRing::create(Ring& ring, const Options
 }
 
 void BufferRing::give_back(std::uint16_t buffer) {
-  io_uring_buf_ring_add(entries_.get(), data_.get() + std::size_t{buffer} * options_.buffer_bytes,
-                        options_.buffer_bytes, buffer, io_uring_buf_ring_mask(options_.count), 0);
+  io_uring_buf_ring_add(entries_.get(), data_.get() + offset_of(buffer), options_.buffer_bytes,
+                        buffer, io_uring_buf_ring_mask(options_.count), 0);
   io_uring_buf_ring_advance(entries_.get(), 1);
 }
 

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "base/error.h"
+#include "base/prefetch.h"
 #include "transport/uring/ring.h"
 
 namespace grey::transport::uring {
@@ -28,7 +29,7 @@ class BufferRing {
 
   /// The bytes of a completed receive.
   std::string_view view(std::uint16_t buffer, std::size_t size) const {
-    return {data_.get() + std::size_t{buffer} * options_.buffer_bytes, size};
+    return {data_.get() + offset_of(buffer), size};
   }
   std::size_t count() const noexcept { return options_.count; }
   /// Lets the kernel use the buffer again.
@@ -39,6 +40,11 @@ class BufferRing {
     void operator()(void* pointer) const { std::free(pointer); }
   };
   explicit BufferRing(const Options& options) : options_(options) {}
+  /// With a gap behind each. Mostly only their first bytes are used, and a power of two apart those
+  /// would all compete for the same few places in the processor's caches.
+  std::size_t offset_of(std::size_t buffer) const noexcept {
+    return buffer * (options_.buffer_bytes + 9 * cache_line_bytes);
+  }
 
   Options options_;
   std::unique_ptr<io_uring_buf_ring, Free> entries_;
