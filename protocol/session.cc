@@ -211,14 +211,14 @@ MonotonicTime Session::next_deadline() const noexcept { return core_->next_deadl
 bool Session::has_output() const noexcept { return core_->has_output(); }
 void Session::take_output(SendBatch& batch, Instant at) { core_->take_output(batch, at); }
 Result<std::uint64_t> Session::send_request(const RequestOptions& options, const Body& body,
-                                            Instant at) {
+                                            const Instant& at) {
   return core_->send_request(options, body, at);
 }
 Status Session::send_oneway(const OnewayOptions& options, const Body& body, Instant at) {
   return core_->send_oneway(options, body, at);
 }
 Status Session::send_response(ReplyTo to, const ResponseOptions& options, const Body& body,
-                              Instant at) {
+                              const Instant& at) {
   return core_->send_response(to, options, body, at);
 }
 CancelResult Session::send_cancel(std::uint64_t request_id, ErrorCode code, Instant at) {

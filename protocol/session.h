@@ -120,11 +120,13 @@ class Session {
   /// Sends a request, now or when credit comes. Returns its id (for send_cancel). Fails with
   /// overloaded (queue, slots or reply budget are full: nothing was sent), going_away,
   /// value_too_large (more than the peer accepts), or the session's error once it has failed.
-  Result<std::uint64_t> send_request(const RequestOptions& options, const Body& body, Instant at);
+  Result<std::uint64_t> send_request(const RequestOptions& options, const Body& body,
+                                     const Instant& at);
   Status send_oneway(const OnewayOptions& options, const Body& body, Instant at);
   /// Answers a request; never waits for credit. If the answer exceeds what the request allowed, the
   /// peer gets reply_too_large instead and so does the caller.
-  Status send_response(ReplyTo to, const ResponseOptions& options, const Body& body, Instant at);
+  Status send_response(ReplyTo to, const ResponseOptions& options, const Body& body,
+                       const Instant& at);
   CancelResult send_cancel(std::uint64_t request_id, ErrorCode code, Instant at);
   /// Fails with overloaded while 16 are unanswered.
   Status ping(std::uint64_t nonce, Instant at);

@@ -27,9 +27,11 @@ class Session::Core {
   MonotonicTime next_deadline() const noexcept;
   bool has_output() const noexcept;
   void take_output(SendBatch& batch, Instant at);
-  Result<std::uint64_t> send_request(const RequestOptions& options, const Body& body, Instant at);
+  Result<std::uint64_t> send_request(const RequestOptions& options, const Body& body,
+                                     const Instant& at);
   Status send_oneway(const OnewayOptions& options, const Body& body, Instant at);
-  Status send_response(ReplyTo to, const ResponseOptions& options, const Body& body, Instant at);
+  Status send_response(ReplyTo to, const ResponseOptions& options, const Body& body,
+                       const Instant& at);
   CancelResult send_cancel(std::uint64_t request_id, ErrorCode code, Instant at);
   Status ping(std::uint64_t nonce, Instant at);
   void goaway(ErrorCode code, std::string_view detail, Instant at);

@@ -65,7 +65,7 @@ Status Session::Core::enqueue(const Outgoing& message) {
 }
 
 Result<std::uint64_t> Session::Core::send_request(const RequestOptions& options, const Body& body,
-                                                  Instant at) {
+                                                  const Instant& at) {
   if (state_ != State::open) return std::unexpected(why_not_ready());
   if (goaway_received_) return fail(ErrorCode::going_away, "the peer accepts no new requests");
   if (requests_.is_full() ||
@@ -113,7 +113,7 @@ Status Session::Core::send_oneway(const OnewayOptions& options, const Body& body
 }
 
 Status Session::Core::send_response(ReplyTo to, const ResponseOptions& options, const Body& body,
-                                    Instant at) {
+                                    const Instant& at) {
   if (state_ != State::open) return std::unexpected(why_not_ready());
   GREY_CHECK(requests_unanswered_ > 0);
   --requests_unanswered_;

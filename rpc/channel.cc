@@ -230,14 +230,11 @@ CallId Channel::Impl::call(const CallOptions& options, const protocol::Body& bod
   if ((state_.phase != Phase::connected && !may_wait) || is_stopping_) {
     return connection_->refuse_call(why_not(), sink, cookie);
   }
-  breaker::Permit permit;
-  if (breaker_ != nullptr) {
-    std::optional<breaker::Permit> given = breaker_->try_acquire(connection_->now());
-    if (!given && options.bypass_breaker) given = breaker_->bypass();
-    if (!given) return connection_->refuse_call({ErrorCode::breaker_open, {}}, sink, cookie);
-    permit = *given;
-  }
-  return connection_->call(options, body, sink, cookie, permit);
+  if (breaker_ == nullptr) return connection_->call(options, body, sink, cookie, {});
+  std::optional<breaker::Permit> permit = breaker_->try_acquire(connection_->now());
+  if (!permit && options.bypass_breaker) permit = breaker_->bypass();
+  if (!permit) return connection_->refuse_call({ErrorCode::breaker_open, {}}, sink, cookie);
+  return connection_->call(options, body, sink, cookie, *permit);
 }
 
 Status Channel::Impl::send_oneway(const protocol::OnewayOptions& options,

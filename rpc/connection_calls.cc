@@ -37,9 +37,7 @@ CallId ConnectionCore::call(const CallOptions& options, const protocol::Body& bo
     end_call(call, {ErrorCode::deadline_exceeded, "expired before it was sent"}, false);
   } else {
     deadlines_.set(PendingCalls::slot_of(id), deadline, now);
-    CallOptions bounded = options;
-    bounded.deadline = deadline;
-    submit(call, bounded, body);
+    submit(call, options, deadline, body);
     if (deadline < armed_at_) arm(deadlines_.next());
   }
   return id;
@@ -60,7 +58,7 @@ CallId ConnectionCore::turn_away(CallSink& sink, std::uint64_t cookie,
   return 0;
 }
 
-void ConnectionCore::submit(PendingCall& call, const CallOptions& options,
+void ConnectionCore::submit(PendingCall& call, const CallOptions& options, MonotonicTime deadline,
                             const protocol::Body& body) {
   if (state_ != State::open) {
     WaitingCall waiting{
@@ -70,12 +68,13 @@ void ConnectionCore::submit(PendingCall& call, const CallOptions& options,
       return end_call(call, {ErrorCode::overloaded, "too many calls wait for the connection"},
                       false);
     }
+    waiting.options.deadline = deadline;
     waiting_bytes_ += waiting.size();
     waiting_.push_back(std::move(waiting));
     return;
   }
   Result<std::uint64_t> sent = session_.send_request({.method = options.method,
-                                                      .deadline = options.deadline,
+                                                      .deadline = deadline,
                                                       .reply_bytes_max = options.reply_bytes_max,
                                                       .tenant = options.tenant,
                                                       .trace = options.trace,
@@ -96,7 +95,7 @@ void ConnectionCore::submit_waiting() {
     if (call == nullptr || call->ended) continue;
     waiting.options.tenant = waiting.tenant;
     waiting.options.trace.baggage = waiting.baggage;
-    submit(*call, waiting.options, {waiting.head, waiting.value});
+    submit(*call, waiting.options, waiting.options.deadline, {waiting.head, waiting.value});
   }
   waiting_bytes_ = 0;
 }

@@ -115,7 +115,8 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void send_ping();
 
   // connection_calls.cc
-  void submit(PendingCall& call, const CallOptions& options, const protocol::Body& body);
+  void submit(PendingCall& call, const CallOptions& options, MonotonicTime deadline,
+              const protocol::Body& body);
   CallId turn_away(CallSink& sink, std::uint64_t cookie, const breaker::Permit& permit);
   bool withdraw(const PendingCall& call, ErrorCode why);
   void end_call(PendingCall& call, Error error, bool sent);
