@@ -206,6 +206,27 @@ TEST(MessagePack, ClaimsAreCheckedBeforeTheyAreUsed) {
   EXPECT_EQ(error_of({"\xc7\x01\x00\x00", 4}), ErrorCode::bad_envelope);
 }
 
+// With enough bytes behind them they are read inline, and the limits are the same.
+TEST(MessagePack, ShortValuesKeepTheirLimitsInTheMiddleOfAMessage) {
+  const auto error_of = [](Bytes bytes, Limits limits, auto read) {
+    Reader in(bytes.append(16, '\0'), limits);
+    read(in);
+    return in.error();
+  };
+  constexpr ErrorCode too_large = ErrorCode::envelope_value_too_large;
+  EXPECT_EQ(error_of("\xcd\x01\x01", {}, [](Reader& in) { in.read_uint(257); }), ErrorCode::ok);
+  EXPECT_EQ(error_of("\xcd\x01\x01", {}, [](Reader& in) { in.read_uint(256); }),
+            ErrorCode::bad_envelope);
+  EXPECT_EQ(error_of("\xa3", {}, [](Reader& in) { in.read_str(2); }), too_large);
+  EXPECT_EQ(error_of("\xa3", {.str_bytes_max = 2}, [](Reader& in) { in.read_str(); }), too_large);
+  EXPECT_EQ(error_of("\xb1", {}, [](Reader& in) { in.read_str(); }), ErrorCode::bad_envelope);
+  EXPECT_EQ(error_of("\xc4\x03", {}, [](Reader& in) { in.read_bin(2); }), too_large);
+  EXPECT_EQ(error_of("\xc4\x03", {.bin_bytes_max = 2}, [](Reader& in) { in.skip(); }), too_large);
+  EXPECT_EQ(error_of("\xc4\x11", {}, [](Reader& in) { in.read_bin(); }), ErrorCode::bad_envelope);
+  EXPECT_EQ(error_of("\xc0", {.elements_max = 0}, [](Reader& in) { in.try_nil(); }),
+            ErrorCode::envelope_too_many_elements);
+}
+
 TEST(MessagePack, ErrorsStickAndYieldNothing) {
   Reader in("\x93\xc1\x01\x02");
   EXPECT_EQ(in.read_array(), 3u);
