@@ -128,7 +128,8 @@ class Engine {
   virtual void put_large(Bytes key, ValueJob make, CommitCallback done) = 0;
 
   /// Reads one key: the value as of all commits whose completion has been delivered, and possibly
-  /// later ones. `snapshot` may be null.
+  /// later ones. `snapshot` may be null. A damaged value may come as what is left of it, which can
+  /// be no byte at all: that is for the checksums of records to find.
   virtual void get(ByteView key, const Snapshot* snapshot, GetCallback done) = 0;
 
   /// Reads keys in [first, last) in byte order, until `entries_max` entries or `bytes_max` bytes
