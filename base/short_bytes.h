@@ -46,7 +46,7 @@ class ShortBytes {
     char* const begin = size <= inside_bytes_max ? inside_.data() : new char[size];
     release();
     size_ = static_cast<std::uint32_t>(size);
-    if (!is_inside()) std::memcpy(inside_.data(), &begin, sizeof begin);
+    if (!is_inside()) std::memcpy(inside_.data(), static_cast<const void*>(&begin), sizeof begin);
     return begin;
   }
 
@@ -66,7 +66,7 @@ class ShortBytes {
   bool is_inside() const noexcept { return size_ <= inside_bytes_max; }
   char* outside() const noexcept {
     char* begin = nullptr;
-    std::memcpy(&begin, inside_.data(), sizeof begin);
+    std::memcpy(static_cast<void*>(&begin), inside_.data(), sizeof begin);
     return begin;
   }
   void release() noexcept {
