@@ -474,7 +474,7 @@ constexpr NodeMetric table[] = {
     {{"grey_transport_system_calls_total", counter, "", "System calls of the ring (io_uring only)"},
      [](Node n, Out out) { out.add(value_of(n.transport.system_calls)); }},
     {{"grey_transport_buffer_shortages_total", counter, "",
-      "Receives that found no free buffer (io_uring only)"},
+      "Receives that found no free buffer; usual with large messages (io_uring only)"},
      [](Node n, Out out) { out.add(value_of(n.transport.buffer_shortages)); }},
 };
 

@@ -19,10 +19,11 @@ void* allocate_pages(std::size_t size) {
 
 }  // namespace
 
-Result<std::unique_ptr<BufferRing>> BufferRing::create(Ring& ring, const Options& options) {
+Result<std::unique_ptr<BufferRing>> BufferRing::create(Ring& ring, std::uint16_t group,
+                                                       const Options& options) {
   GREY_CHECK(options.count > 0 && (options.count & (options.count - 1)) == 0);
   GREY_CHECK(options.count <= 32'768);
-  std::unique_ptr<BufferRing> buffers(new BufferRing(options));
+  std::unique_ptr<BufferRing> buffers(new BufferRing(group, options));
   const std::size_t ring_bytes = options.count * sizeof(io_uring_buf);
   buffers->entries_.reset(static_cast<io_uring_buf_ring*>(allocate_pages(ring_bytes)));
   std::memset(static_cast<void*>(buffers->entries_.get()), 0, ring_bytes);
@@ -38,15 +39,26 @@ Result<std::unique_ptr<BufferRing>> BufferRing::create(Ring& ring, const Options
   }
   io_uring_buf_ring_init(buffers->entries_.get());
   for (unsigned i = 0; i < options.count; ++i) {
-    buffers->give_back(static_cast<std::uint16_t>(i));
+    buffers->spare_.push_back(static_cast<std::uint16_t>(i));
   }
+  buffers->offer();
   return buffers;
 }
 
-void BufferRing::give_back(std::uint16_t buffer) {
-  io_uring_buf_ring_add(entries_.get(), data_.get() + offset_of(buffer), options_.buffer_bytes,
-                        buffer, io_uring_buf_ring_mask(options_.count), 0);
-  io_uring_buf_ring_advance(entries_.get(), 1);
+void BufferRing::give_back(std::uint16_t buffer, std::size_t size) {
+  quota_.received(size);
+  spare_.push_back(buffer);
+  offer();
+}
+
+void BufferRing::offer() {
+  while (!spare_.empty() && quota_.allows_more_than(offered())) {
+    const std::uint16_t buffer = spare_.back();
+    spare_.pop_back();
+    io_uring_buf_ring_add(entries_.get(), data_.get() + offset_of(buffer), options_.buffer_bytes,
+                          buffer, io_uring_buf_ring_mask(options_.count), 0);
+    io_uring_buf_ring_advance(entries_.get(), 1);
+  }
 }
 
 }  // namespace grey::transport::uring

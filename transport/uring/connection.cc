@@ -1,5 +1,6 @@
 #include "transport/uring/connection.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -53,7 +54,7 @@ Connection::Connection(Loop& the_loop, int descriptor, Endpoint peer)
     : Resource(the_loop, descriptor), peer_(std::move(peer)) {}
 
 Connection::~Connection() {
-  if (waiting_for_buffers_) loop().buffer_waiters().remove(*this);
+  if (waiting_for_buffers_) buffers_->waiters().remove(*this);
 }
 
 std::unique_ptr<Stream> Connection::make(Loop& loop, int descriptor, Endpoint peer) {
@@ -167,20 +168,17 @@ void Connection::arm_receive() {
   io_uring_sqe* entry = next_entry();
   io_uring_prep_recv_multishot(entry, descriptor(), nullptr, 0, 0);
   entry->flags |= IOSQE_BUFFER_SELECT;
-  entry->buf_group = BufferRing::group;
+  buffers_ = &loop().buffers_for(*this);
+  entry->buf_group = buffers_->group();
   launch(entry, slot_receive);
   receiving_ = true;
-  got_bytes_ = false;
 }
 
 void Connection::wait_for_buffers() {
   ++loop().counters().buffers_exhausted;
   waiting_for_buffers_ = true;
-  if (got_bytes_) {
-    loop().buffer_waiters().push_last(*this);
-  } else {
-    loop().buffer_waiters().push_first(*this);
-  }
+  buffers_ = &loop().buffers_for(*this);
+  buffers_->waiters().push(*this);
 }
 
 void Connection::buffers_free() {
@@ -192,9 +190,10 @@ void Connection::received(int result, std::uint32_t flags) {
   if ((flags & IORING_CQE_F_MORE) == 0) receiving_ = false;
   if (flags & IORING_CQE_F_BUFFER) {
     const auto buffer = static_cast<std::uint16_t>(flags >> IORING_CQE_BUFFER_SHIFT);
-    if (result > 0) take_bytes(loop().buffers().view(buffer, static_cast<std::size_t>(result)));
-    loop().buffers().give_back(buffer);
-    if (result > 0) return;
+    const auto size = static_cast<std::size_t>(std::max(result, 0));
+    if (size > 0) take_bytes(buffers_->view(buffer, size));
+    buffers_->give_back(buffer, size);
+    if (size > 0) return;
   }
   switch (result) {
     case 0:
@@ -215,7 +214,7 @@ void Connection::received(int result, std::uint32_t flags) {
 void Connection::take_bytes(std::string_view bytes) {
   ++loop().counters().receives;
   loop().counters().bytes_received += bytes.size();
-  got_bytes_ = true;
+  give_up_place();
   if (can_deliver() && held_.empty()) {
     handler_->on_receive(bytes);
   } else if (!ending()) {

@@ -58,11 +58,11 @@ class Connection final : public Resource, private BufferWaiter {
 
   const Endpoint peer_;
   StreamHandler* handler_ = nullptr;
+  BufferRing* buffers_ = nullptr;  // that the receive takes from, or waits for
   Error reason_;
   bool paused_ = false;
   bool receiving_ = false;           // a receive is in the ring
   bool cancelling_receive_ = false;  // and is being cancelled
-  bool got_bytes_ = false;           // since the receive was launched
   bool waiting_for_buffers_ = false;
   ReceiveSide receive_side_ = ReceiveSide::open;
   Bytes held_;            // received while paused

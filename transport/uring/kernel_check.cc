@@ -99,7 +99,7 @@ Status check_receive(Ring& ring, BufferRing& buffers, Witness& witness) {
   entry = ring.next_entry();
   io_uring_prep_recv_multishot(entry, sockets[0], nullptr, 0, 0);
   entry->flags |= IOSQE_BUFFER_SELECT;
-  entry->buf_group = BufferRing::group;
+  entry->buf_group = buffers.group();
   ring.launch(entry, witness, receive);
   const auto written = ::write(sockets[1], probe_text.data(), probe_text.size());
   // With the call alone, its error can be told.
@@ -135,7 +135,7 @@ Result<std::string> check_kernel() {
   Counters counters;
   auto ring = Ring::create({.submission_entries = 8, .completion_entries = 32}, counters);
   if (!ring) return std::unexpected(ring.error());
-  auto buffers = BufferRing::create(**ring, {.count = 4, .buffer_bytes = 64});
+  auto buffers = BufferRing::create(**ring, 0, {.count = 4, .buffer_bytes = 64});
   if (!buffers) return std::unexpected(buffers.error());
   if (const Status enabled = (*ring)->enable(); !enabled) return std::unexpected(enabled.error());
   Status checked = check_operations(**ring);

@@ -11,6 +11,8 @@ namespace grey::transport::uring {
 namespace {
 /// Rounds of posted tasks that may follow one another before the loop looks at its sockets again.
 constexpr int rounds_max = 16;
+/// What is urgent is small.
+constexpr BufferRing::Options preferred_buffers{.count = 32, .buffer_bytes = 4096};
 }  // namespace
 
 Result<std::unique_ptr<Loop>> Loop::create(const Options& options) {
@@ -23,9 +25,12 @@ Result<std::unique_ptr<Loop>> Loop::create(const Options& options) {
 Status Loop::open_ring() {
   auto ring = Ring::create(options_.ring, counters_);
   if (!ring) return std::unexpected(ring.error());
-  auto buffers = BufferRing::create(**ring, options_.buffers);
+  auto buffers = BufferRing::create(**ring, 0, options_.buffers);
   if (!buffers) return std::unexpected(buffers.error());
+  auto preferred = BufferRing::create(**ring, 1, preferred_buffers);
+  if (!preferred) return std::unexpected(preferred.error());
   ring_ = std::move(*ring);
+  preferred_buffers_ = std::move(*preferred);
   buffers_ = std::move(*buffers);
   return {};
 }
@@ -78,10 +83,10 @@ void Loop::turn() {
     work_left = run_deferred();
   }
   if (stopping_.load(std::memory_order_relaxed)) return;
-  buffer_waiters_.wake(buffers_->count());
+  work_left |= preferred_buffers_->wake_waiters();
+  work_left |= buffers_->wake_waiters();
   const bool wait_for_sends = std::exchange(poll_next_, false) || ring_->has_unknown_ends();
-  sleep_or_poll(wait_for_sends || work_left || !next_turn_.empty() || !buffer_waiters_.empty() ||
-                ring_->has_completions());
+  sleep_or_poll(wait_for_sends || work_left || !next_turn_.empty() || ring_->has_completions());
   ring_->reap(clock_);
 }
 

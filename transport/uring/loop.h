@@ -15,7 +15,6 @@
 #include "transport/executor.h"
 #include "transport/timed_heap.h"
 #include "transport/uring/buffer_ring.h"
-#include "transport/uring/buffer_waiters.h"
 #include "transport/uring/busy_poll.h"
 #include "transport/uring/counters.h"
 #include "transport/uring/mailbox.h"
@@ -52,8 +51,10 @@ class Loop {
   /// True between the start of run() and stop(): operations may be launched and owners called.
   bool running() const noexcept { return running_; }
   Ring& ring() noexcept { return *ring_; }
-  BufferRing& buffers() noexcept { return *buffers_; }
-  BufferWaiters& buffer_waiters() noexcept { return buffer_waiters_; }
+  /// Preferred streams have buffers of their own, so that they never queue behind the others.
+  BufferRing& buffers_for(const Target& stream) noexcept {
+    return stream.is_preferred ? *preferred_buffers_ : *buffers_;
+  }
   Counters& counters() noexcept { return counters_; }
   void adopt(Resource& resource);
   void forget(Resource& resource);
@@ -81,9 +82,8 @@ class Loop {
   Mailbox mailbox_;
   BusyPoll busy_poll_;
   // The ring goes before the buffers that are registered with it.
-  std::unique_ptr<BufferRing> buffers_;
+  std::unique_ptr<BufferRing> buffers_, preferred_buffers_;
   std::unique_ptr<Ring> ring_;
-  BufferWaiters buffer_waiters_;
   std::vector<Task> posted_, posted_now_;
   std::vector<Task> next_turn_;  // posted once the sockets have been looked at
   std::vector<Resource*> deferred_, deferred_now_;

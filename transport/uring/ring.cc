@@ -123,7 +123,9 @@ void Ring::launch_quiet(io_uring_sqe* entry, Target& target, unsigned slot, int 
 }
 
 void Ring::note_send(std::size_t bytes) {
-  constexpr std::size_t bytes_max = 256u << 10;  // half of a small second-level cache
+  // More than half of what a turn receives (buffer_quota.h): one call more for its answers, not
+  // two.
+  constexpr std::size_t bytes_max = 320u << 10;
   unsubmitted_bytes_ += bytes;
   if (unsubmitted_bytes_ < bytes_max) return;
   unsubmitted_bytes_ = 0;

@@ -1,4 +1,4 @@
-// What is special about io_uring: shared receive buffers running out, operations in flight when
+// What is special about io_uring: operations in flight when
 // their object goes, sleeping and waking, system calls shared by many operations. What every
 // transport has in common is tested by the conformance suite.
 #include "transport/uring/transport.h"
@@ -15,24 +15,13 @@
 #include "transport/uring/count_allocations.h"
 #include "transport/uring/kernel_check.h"
 #include "transport/uring/socket.h"
+#include "transport/uring/testing/world.h"
 
 namespace grey::transport::uring {
 namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::seconds;
-
-std::unique_ptr<UringTransport> make(const Options& options = {}) {
-  auto transport = UringTransport::create(options);
-  GREY_CHECK(transport.has_value());
-  return std::move(*transport);
-}
-
-SendBatch shared_batch(const SharedBytes& bytes) {
-  SendBatch batch;
-  batch.append_shared(bytes);
-  return batch;
-}
 
 /// A socket that listens, with a full backlog: further attempts get no answer.
 class SilentListener {
@@ -62,145 +51,10 @@ class SilentListener {
   std::vector<int> sockets_;
 };
 
-SendBatch batch_of(ByteView bytes) {
-  SendBatch batch;
-  batch.append(bytes);
-  return batch;
-}
-
-/// A stream's owner that records what it is told.
-struct Peer : StreamHandler {
-  explicit Peer(std::unique_ptr<Stream> s) : stream(std::move(s)) { stream->start(*this); }
-  void on_receive(std::string_view bytes) override {
-    received += bytes;
-    ++pieces;
-    if (then) then();
-  }
-  void on_receive_end() override { ended = true; }
-  void on_sent(SendBatch batch) override {
-    EXPECT_TRUE(batch.empty());
-    ++sent;
-    if (then_sent) then_sent(std::move(batch));
-  }
-  void on_closed(const Error& reason) override {
-    EXPECT_FALSE(closed.has_value());
-    closed = reason.code;
-    if (then) then();
-  }
-  std::unique_ptr<Stream> stream;
-  Bytes received;
-  int pieces = 0;
-  int sent = 0;
-  bool ended = false;
-  std::optional<ErrorCode> closed;
-  std::function<void()> then;
-  std::function<void(SendBatch)> then_sent;
-};
-
-/// A transport with a listener, run until `done` or a bound.
-struct World {
-  explicit World(const Options& options = {}) : transport(make(options)) {
-    auto made = transport->listen({"127.0.0.1", 0}, [this](std::unique_ptr<Stream> stream) {
-      servers.push_back(std::make_unique<Peer>(std::move(stream)));
-      if (on_server) on_server(*servers.back());
-    });
-    GREY_CHECK(made.has_value());
-    listener = std::move(*made);
-  }
-  void connect(std::function<void(Peer&)> then) {
-    attempts.push_back(
-        transport->connect(listener->local_endpoint(), transport->now() + seconds(30),
-                           [this, then = std::move(then)](Result<std::unique_ptr<Stream>> stream) {
-                             ASSERT_TRUE(stream.has_value()) << stream.error().message();
-                             clients.push_back(std::make_unique<Peer>(std::move(*stream)));
-                             then(*clients.back());
-                           }));
-  }
-  /// Runs until `done`, asked after every millisecond.
-  bool run_until(std::function<bool()> done) {
-    bool reached = false;
-    const MonotonicTime give_up = transport->now() + seconds(60);
-    std::function<void()> look = [&] {
-      reached = done();
-      if (reached || transport->now() > give_up) return transport->stop();
-      transport->schedule_after(milliseconds(1), [&] { look(); });
-    };
-    transport->post([&] { look(); });
-    transport->run();
-    return reached;
-  }
-
-  std::unique_ptr<UringTransport> transport;
-  std::unique_ptr<Listener> listener;
-  std::function<void(Peer&)> on_server;
-  std::vector<std::unique_ptr<ConnectAttempt>> attempts;
-  std::vector<std::unique_ptr<Peer>> servers, clients;
-};
-
-Bytes pattern(std::size_t size) {
-  Bytes bytes(size, 0);
-  for (std::size_t i = 0; i < size; ++i) bytes[i] = static_cast<char>(i * 31 + (i >> 8));
-  return bytes;
-}
-
 TEST(Uring, ThisKernelPassesTheCheck) {
   const auto found = check_kernel();
   ASSERT_TRUE(found.has_value()) << found.error().message();
   EXPECT_NE(found->find("Linux"), std::string::npos);
-}
-
-TEST(Uring, SurvivesExhaustionOfItsReceiveBuffers) {
-  World world({.ring = {}, .buffers = {.count = 2, .buffer_bytes = 1024}});
-  const Bytes data = pattern(300'000);
-  for (int i = 0; i < 8; ++i) {
-    world.connect([&](Peer& peer) { peer.stream->send(batch_of(data)); });
-  }
-  EXPECT_TRUE(world.run_until([&] {
-    if (world.servers.size() != 8) return false;
-    for (const auto& server : world.servers) {
-      if (server->received.size() < data.size()) return false;
-    }
-    return true;
-  }));
-  for (const auto& server : world.servers) EXPECT_EQ(server->received, data);
-  EXPECT_GT(world.transport->counters().buffers_exhausted, 0u);
-}
-
-TEST(Uring, APreferredStreamNeedNotWaitForAllThatOthersHaveBrought) {
-  constexpr int others = 3, pieces_each = 16;
-  World world({.ring = {}, .buffers = {.count = 64, .buffer_bytes = 4096}});
-  const Bytes much = pattern(pieces_each * 4096);
-  std::size_t bytes_sent = 0;
-  int pieces = 0, pieces_before = -1;
-  const auto on_piece = [&] {
-    if (++pieces == 1) world.clients[0]->stream->send(batch_of("ping"));
-  };
-  world.on_server = [&](Peer& server) {
-    if (world.servers.size() == 1) {
-      server.stream->prefer();
-      server.then = [&] { pieces_before = pieces; };
-    } else {
-      server.stream->pause_receive();
-      server.then = on_piece;
-    }
-  };
-  world.connect([&](Peer&) {
-    for (int i = 0; i < others; ++i) {
-      world.connect([&](Peer& peer) {
-        peer.then_sent = [&](SendBatch) { bytes_sent += much.size(); };
-        peer.stream->send(batch_of(much));
-      });
-    }
-  });
-  bool resumed = false;
-  EXPECT_TRUE(world.run_until([&] {
-    if (!resumed && world.servers.size() == 1 + others && bytes_sent == others * much.size()) {
-      resumed = true;  // all of it has arrived before the loop takes any
-      for (int i = 1; i <= others; ++i) world.servers[i]->stream->resume_receive();
-    }
-    return pieces_before >= 0 && pieces >= others * pieces_each;
-  }));
-  EXPECT_LT(pieces_before, pieces_each);
 }
 
 TEST(Uring, SendsBatchesOfMorePiecesThanOneCallTakes) {
@@ -216,60 +70,6 @@ TEST(Uring, SendsBatchesOfMorePiecesThanOneCallTakes) {
   EXPECT_EQ(world.servers[0]->received, expected);
   EXPECT_EQ(world.clients[0]->sent, 1);
   EXPECT_GE(world.transport->counters().sends, 2u);
-}
-
-TEST(Uring, APausedStreamHoldsTheSenderBackAndPinsNoBuffers) {
-  World world({.ring = {}, .buffers = {.count = 4, .buffer_bytes = 4096}});
-  const Bytes data = pattern(32 << 20);  // more than the kernel's socket buffers take
-  const Bytes note = "still served";
-  world.on_server = [&](Peer& server) {
-    if (world.servers.size() > 1) return;
-    server.then = [&server] {
-      if (server.pieces == 1) server.stream->pause_receive();
-    };
-  };
-  world.connect([&](Peer& peer) {
-    peer.stream->send(batch_of(data));
-    world.connect([&](Peer& second) { second.stream->send(batch_of(note)); });
-  });
-  std::size_t at_pause = 0;
-  bool resumed = false;
-  EXPECT_TRUE(world.run_until([&] {
-    if (world.servers.size() < 2 || world.servers[1]->received.size() < note.size()) return false;
-    if (!resumed) {
-      at_pause = world.servers[0]->received.size();
-      EXPECT_EQ(world.servers[0]->pieces, 1);
-      EXPECT_EQ(world.clients[0]->sent, 0) << "the peer's window is closed";
-      world.servers[0]->stream->resume_receive();
-      resumed = true;
-    }
-    return world.servers[0]->received.size() == data.size();
-  }));
-  EXPECT_LE(at_pause, 4096u);
-  EXPECT_EQ(world.servers[0]->received, data);
-  EXPECT_EQ(world.servers[1]->received, note);
-}
-
-TEST(Uring, PausingAndResumingAtEveryPieceLosesNothing) {
-  World world({.ring = {}, .buffers = {.count = 8, .buffer_bytes = 512}});
-  const Bytes data = pattern(200'000);
-  world.on_server = [&](Peer& server) {
-    server.then = [&] {
-      server.stream->pause_receive();
-      if (server.pieces % 3 == 0) {
-        server.stream->resume_receive();
-        server.stream->pause_receive();
-      }
-      world.transport->post([&] { server.stream->resume_receive(); });
-    };
-  };
-  world.connect([&](Peer& peer) {
-    peer.then_sent = [&](SendBatch) { peer.stream->shutdown_send(); };
-    peer.stream->send(batch_of(data));
-  });
-  EXPECT_TRUE(
-      world.run_until([&] { return world.servers.size() == 1 && world.servers[0]->ended; }));
-  EXPECT_EQ(world.servers[0]->received, data);
 }
 
 TEST(Uring, StreamsDestroyedWithOperationsInFlightEndInTheBackground) {
@@ -439,36 +239,6 @@ TEST(Uring, StopBeforeRunReturnsAtOnce) {
   transport->stop();
   transport->run();
   EXPECT_FALSE(ran);
-}
-
-// Sends of this size are submitted in the middle of a turn. If the kernel received then, too, those
-// who have buffers would get them again before any who wait.
-TEST(Uring, LargeMessagesOfMoreStreamsThanBuffersTakeTurns) {
-  Options options;
-  options.buffers.count = 16;
-  World world(options);
-  constexpr std::size_t connections = 100;
-  const SharedBytes message(Bytes(32u << 10, 'm'));
-  const auto send_back = [&](Peer& peer) {
-    peer.then = [&, begun = peer.sent]() mutable {
-      if (peer.closed || peer.received.size() < message.size() || peer.sent < begun) return;
-      peer.received.clear();
-      ++begun;
-      peer.stream->send(shared_batch(message));
-    };
-    peer.then_sent = [&](SendBatch) { peer.then(); };
-  };
-  world.on_server = send_back;
-  for (std::size_t i = 0; i < connections; ++i) world.connect(send_back);
-  bool has_begun = false;
-  ASSERT_TRUE(world.run_until([&] {
-    if (world.clients.size() < connections || world.servers.size() < connections) return false;
-    if (!std::exchange(has_begun, true)) {
-      for (const auto& client : world.clients) client->on_receive(message.view());
-    }
-    return std::ranges::any_of(world.clients, [](const auto& peer) { return peer->sent >= 100; });
-  }));
-  for (const auto& client : world.clients) ASSERT_GE(client->sent, 50);
 }
 
 TEST(Uring, ManyConnectionsShareASystemCall) {
