@@ -18,9 +18,6 @@ namespace {
 // Between two attempts to give RocksDB what it refuses.
 constexpr auto refusal_pause = std::chrono::milliseconds(100);
 
-// Between two looks at how much room the device has: next to nothing of what is kept free.
-constexpr std::size_t room_check_bytes = 256u << 10;
-
 // What a commit takes in the queue, its callback and bookkeeping included.
 std::size_t charge(const WriteBatch& batch) {
   constexpr std::size_t entry_bytes = 256, change_bytes = 96;
@@ -44,7 +41,7 @@ Committer::Committer(Target target, Limits limits, RoomCheck check_room,
     : to_(target),
       memtables_(target.database.GetOptions().memtable_factory),
       limits_(limits),
-      check_room_(std::move(check_room)),
+      room_(std::move(check_room)),
       health_(std::move(health)),
       loop_(&loop),
       thread_([this] { run(); }) {}
@@ -189,6 +186,7 @@ void Committer::run() {
 // They have been answered, so RocksDB has to take them some time: after a start, if not before.
 Status Committer::apply_what_loop_wrote() {
   while (UnappliedGroups::Group* const group = unapplied_.oldest()) {
+    room_.look_ahead();  // or the loop would have to leave its next group to this thread
     keys_.clear();
     for (const WriteBatch& commit : group->commits) add_keys(commit);
     Status applied = make_ready(to_.database, *health_);
@@ -209,12 +207,7 @@ Status Committer::apply_what_loop_wrote() {
 
 // Deletes pass even when the device is nearly full: they make room in the end.
 void Committer::refuse_growth() {
-  if (group_bytes_ <= room_for_bytes_) {
-    room_for_bytes_ -= group_bytes_;
-    return;
-  }
-  const Status room = check_room_();
-  room_for_bytes_ = room ? room_check_bytes : 0;
+  const Status room = room_.take(group_bytes_);
   if (room) return;
   for (auto& entry : group_) {
     const bool grows = std::ranges::any_of(entry.batch.changes(),
@@ -285,7 +278,8 @@ Status Committer::write_merged() {
   if (std::exchange(is_journal_behind_, false)) {
     to_.journal.note_applied(to_.database.GetLatestSequenceNumber());
   }
-  to_.journal.note_flushed(to_.flushes.flushed());
+  flush_noted_ = to_.flushes.flushed();
+  to_.journal.note_flushed(flush_noted_);
   const auto place = to_.journal.write(merged_.Data());
   if (!place) return std::unexpected(place.error());
   if (Status applied = apply(*place); !applied) return applied;

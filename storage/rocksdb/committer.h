@@ -13,7 +13,6 @@
 
 #include <condition_variable>
 #include <deque>
-#include <functional>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -24,6 +23,7 @@
 #include "storage/rocksdb/health.h"
 #include "storage/rocksdb/journal.h"
 #include "storage/rocksdb/mailbox.h"
+#include "storage/rocksdb/room_watch.h"
 #include "storage/rocksdb/unapplied_groups.h"
 #include "storage/rocksdb/value_files.h"
 #include "transport/executor.h"
@@ -52,9 +52,6 @@ class Committer {
     const FlushWatch& flushes;
     ValueFiles& values;
   };
-  /// Why nothing may be added now (the device is nearly full), if so. That is a few system calls,
-  /// so it is not asked each time.
-  using RoomCheck = std::function<Status()>;
   /// `loop` writes groups, if it can and as long as all commits come from there.
   Committer(Target target, Limits limits, RoomCheck check_room, std::shared_ptr<Health> health,
             transport::Executor& loop);
@@ -137,7 +134,7 @@ class Committer {
   UnappliedGroups unapplied_;  // that the loop has written
   const std::shared_ptr<const rocksdb::MemTableRepFactory> memtables_;
   const Limits limits_;
-  const RoomCheck check_room_;
+  RoomWatch room_;
   const std::shared_ptr<Health> health_;
 
   mutable std::mutex mutex_;
@@ -153,7 +150,7 @@ class Committer {
   // Theirs whose turn it is.
   std::vector<Entry> group_;
   std::size_t group_bytes_ = 0;
-  std::size_t room_for_bytes_ = 0;  // which may be written before check_room_ is asked again
+  rocksdb::SequenceNumber flush_noted_ = 0;  // by the journal
   rocksdb::WriteBatch merged_;
   std::vector<Task> completions_;  // of one mailbox
   CommitterCounters group_counters_;

@@ -1,6 +1,7 @@
 // The event loop's turns: it writes a group to the journal without waiting, and answers. The
 // thread gives the group to RocksDB afterwards. Everything that is not usual is left to the thread:
-// large values, another file of the journal, a device that is nearly full, errors.
+// large values, another file of the journal or fewer that are needed, a device that is nearly full,
+// errors.
 #include <algorithm>
 #include <utility>
 
@@ -10,7 +11,7 @@
 namespace grey::storage {
 namespace {
 
-// If RocksDB is so far behind, commits wait for it.
+// If RocksDB would be so far behind, commits wait for it.
 constexpr std::size_t unapplied_bytes_max = 1u << 20;
 
 }  // namespace
@@ -39,8 +40,8 @@ bool Committer::suits_loop(const Entry& entry) {
 /// Whether the loop may write what is queued. Mutex held, by whoever has or could have the turn.
 bool Committer::loop_may_write() const {
   return loop_ != nullptr && loop_file_ != nullptr && !queue_.empty() && queued_unsuited_ == 0 &&
-         queued_bytes_ <= room_for_bytes_ && unapplied_.bytes() <= unapplied_bytes_max &&
-         health_->is_well() &&
+         room_.knows_of_room() && flush_noted_ == to_.flushes.flushed() &&
+         unapplied_.bytes() + queued_bytes_ <= unapplied_bytes_max && health_->is_well() &&
          to_.journal.has_room(queued_bytes_);  // which is more than the changes take
 }
 
@@ -89,7 +90,7 @@ void Committer::write_on_loop() {
 void Committer::on_written(const Journal::Outgoing& group, const Status& written) {
   if (!written && written.error().code == ErrorCode::cancelled) return give_back_group();
   if (written) {
-    room_for_bytes_ -= group_bytes_;
+    room_.spend(group_bytes_);
     ++group_counters_.groups;
     to_.journal.note_written(group);
   } else {

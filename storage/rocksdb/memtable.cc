@@ -34,7 +34,10 @@ class Cursor final : private OwnMemory, public rocksdb::MemTableRep::Iterator {
 
   bool Valid() const override { return at_ != nullptr; }
   const char* key() const override { return at_->data(); }
-  void Next() override { at_ = lists_.after(at_); }
+  void Next() override {
+    if (reads_all_) fetched_ = lists_.prefetch_ahead(*at_, fetched_);
+    at_ = lists_.after(at_);
+  }
   void Prev() override { at_ = lists_.find_before(MemtableKey::of(at_->data())); }
   void Seek(const Slice& key, const char* /*entry*/) override {
     at_ = lists_.find(MemtableKey(key));
@@ -45,12 +48,18 @@ class Cursor final : private OwnMemory, public rocksdb::MemTableRep::Iterator {
     const bool is_it = at_ != nullptr && !(wanted < MemtableKey::of(at_->data()));
     if (!is_it) at_ = lists_.find_before(wanted);
   }
-  void SeekToFirst() override { at_ = lists_.first(); }
+  void SeekToFirst() override {
+    at_ = lists_.first();
+    reads_all_ = true;
+    fetched_ = 0;
+  }
   void SeekToLast() override { at_ = lists_.last(); }
 
  private:
   const MemtableLists& lists_;
   MemtableEntry* at_ = nullptr;
+  bool reads_all_ = false;  // probably: a flush does
+  std::size_t fetched_ = 0;
 };
 
 /// One call of MemTableRep::Get, which alone can read a LookupKey (that type is not public either).

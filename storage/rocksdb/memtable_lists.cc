@@ -1,7 +1,10 @@
 #include "storage/rocksdb/memtable_lists.h"
 
 #include <algorithm>
+#include <array>
 #include <new>
+#include <span>
+#include <utility>
 
 #include "base/check.h"
 #include "base/prefetch.h"
@@ -96,6 +99,41 @@ void MemtableLists::prefetch(const std::vector<rocksdb::Slice>& keys) const noex
     __builtin_prefetch(first);
     __builtin_prefetch(reinterpret_cast<const char*>(first) + cache_line_bytes);
   }
+}
+
+std::size_t MemtableLists::prefetch_ahead(const MemtableEntry& at,
+                                          std::size_t fetched) const noexcept {
+  constexpr std::size_t lists_max = 32, steps_max = 32;  // what they fetch has to stay in the cache
+  const std::size_t begin = list_of(at.head_);
+  if (begin < fetched) return fetched;
+  const std::size_t end = std::min(begin + lists_max, lists_.size());
+
+  struct Walk {
+    const MemtableEntry* entry;
+    bool
+        enters_key;  // a first version is passed twice: on the way to the newest, and as the oldest
+  };
+  std::array<Walk, lists_max> walks;
+  std::size_t count = 0;
+  const auto follow = [&](const Link& link, bool enters_key) {
+    const MemtableEntry* const next = link.load(std::memory_order_acquire);
+    if (next == nullptr) return;
+    for (std::size_t line = 0; line < 3; ++line) {
+      __builtin_prefetch(reinterpret_cast<const char*>(next) + line * cache_line_bytes);
+    }
+    walks[count++] = {next, enters_key};
+  };
+  for (std::size_t i = begin; i < end; ++i) follow(*list(i).start(), true);
+  for (std::size_t step = 0; step < steps_max && count > 0; ++step) {
+    for (const Walk walk : std::span(walks).first(std::exchange(count, 0))) {
+      if (walk.enters_key) {
+        follow(walk.entry->newest_, false);
+      } else {
+        follow(walk.entry->link_, walk.entry->newest_.load(std::memory_order_relaxed) != nullptr);
+      }
+    }
+  }
+  return end;
 }
 
 void MemtableLists::insert(MemtableEntry* entry) noexcept {

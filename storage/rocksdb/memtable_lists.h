@@ -88,6 +88,11 @@ class MemtableLists {
   /// once, where insert() waits for one after the other. Reads no entry: they may be gone by now.
   void prefetch(const std::vector<rocksdb::Slice>& keys) const noexcept;
 
+  /// For who reads all entries in their order and has come to `at`. Each entry tells where the next
+  /// one lies, so one list cannot be fetched ahead; this walks the next few side by side. Returns
+  /// the first list that is left, for the next call's `fetched` (0 at first).
+  std::size_t prefetch_ahead(const MemtableEntry& at, std::size_t fetched) const noexcept;
+
   /// Takes an entry once its data are there. Its number is greater than those of all before.
   void insert(MemtableEntry* entry) noexcept;
 

@@ -191,8 +191,7 @@ std::unique_ptr<rocksdb::Env> make_environment(const RocksDbOptions& options,
 
 // Whether the device that `path` is on has room left. Refusing in time is all that can be done:
 // RocksDB does not recover from a device that ran full.
-Committer::RoomCheck room_check(rocksdb::FileSystem& files, std::string path,
-                                std::uint64_t free_bytes_min) {
+RoomCheck room_check(rocksdb::FileSystem& files, std::string path, std::uint64_t free_bytes_min) {
   return [&files, path = std::move(path), free_bytes_min]() -> Status {
     std::uint64_t free_bytes = 0;
     const auto status = files.GetFreeSpace(path, rocksdb::IOOptions(), &free_bytes, nullptr);

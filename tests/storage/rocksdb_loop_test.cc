@@ -39,6 +39,27 @@ TEST_F(RocksDbOnLoop, CommitsThatComeTogetherAreOneWrite) {
   EXPECT_EQ(loop_writes(), before + 1);
 }
 
+TEST_F(RocksDbOnLoop, NoGroupWaitsForALookAtTheFreeSpace) {
+  hand_over();
+  const int before = loop_writes();
+  for (int i = 0; i < 200; ++i) {
+    ASSERT_EQ(commit(i, 3000), ErrorCode::ok);
+    ASSERT_TRUE(holds(i));  // so the thread has had its time
+  }
+  EXPECT_EQ(loop_writes(), before + 200);
+}
+
+TEST_F(RocksDbOnLoop, ANearlyFullDiskIsNoticedAfterAFewHundredKiB) {
+  hand_over();
+  disk_->set_free_bytes(options_.free_bytes_min - 1);
+  int accepted = 0;
+  while (accepted < 128 && commit(accepted, 2048) == ErrorCode::ok) ++accepted;
+  EXPECT_LT(accepted, 128);
+  EXPECT_EQ(commit(200), ErrorCode::storage_full) << "from then on, each one";
+  disk_->set_free_bytes(options_.free_bytes_min);
+  EXPECT_EQ(commit(201), ErrorCode::ok);
+}
+
 TEST_F(RocksDbOnLoop, WhatWasAnsweredIsReadAtOnce) {
   hand_over();
   for (int i = 0; i < 50; ++i) {
@@ -64,6 +85,8 @@ TEST_F(RocksDbOnLoop, APeekTellsNothingOlderThanWhatWasAnsweredAndNoReference) {
     change("k", value);
     const Peeked peeked = peek({"z", "k", "a"}).at(1);
     EXPECT_TRUE(!peeked.is_known || peeked.value == value) << i;
+    ASSERT_EQ(read("k"), value);  // RocksDB has it now
+    EXPECT_EQ(peek({"k"}).at(0).is_known, i % 10 != 0) << i;
   }
 }
 
