@@ -215,18 +215,34 @@ Figures measure(const Shape& shape, bool with_bulk) {
   return figures;
 }
 
+/// No bulk, but no processor rests: threads spin that give way to any other. A host pauses a busy
+/// machine more often than an idle one, and this tells that apart from what bulk does.
+Figures measure_with_busy_processors(const Shape& shape) {
+  const auto spin = [](const std::stop_token& token, int processor) {
+    take_processor(processor);
+    const sched_param none{};
+    GREY_CHECK(::sched_setscheduler(0, SCHED_IDLE, &none) == 0);
+    while (!token.stop_requested()) {
+    }
+  };
+  const std::jthread first(spin, 0), second(spin, 1);
+  return measure(shape, false);
+}
+
 double median(const std::vector<Figures>& all, double Figures::* member) {
   return spread(all, member).median;
 }
 
 int run(const Shape& shape) {
-  std::vector<Figures> idle, busy;
+  std::vector<Figures> idle, busy, spinning;
   for (int i = 0; i < shape.rounds; ++i) {
     idle.push_back(measure(shape, false));
     busy.push_back(measure(shape, true));
+    spinning.push_back(measure_with_busy_processors(shape));
   }
   nlohmann::json json;
-  for (const auto& [name, all] : {std::pair("idle", &idle), std::pair("bulk_lane_full", &busy)}) {
+  for (const auto& [name, all] : {std::pair("idle", &idle), std::pair("bulk_lane_full", &busy),
+                                  std::pair("processors_busy", &spinning)}) {
     json[name] = {{"p50_us", median(*all, &Figures::p50_us)},
                   {"p99_us", median(*all, &Figures::p99_us)},
                   {"p999_us", median(*all, &Figures::p999_us)},
@@ -251,7 +267,7 @@ int main(int argc, char** argv) {
       ->capture_default_str();
   app.add_option("--outstanding", shape.bulk_outstanding, "bulk requests")->capture_default_str();
   app.add_option("--seconds", shape.phase_s, "of each phase")->capture_default_str();
-  app.add_option("--rounds", shape.rounds, "of both phases")->capture_default_str();
+  app.add_option("--rounds", shape.rounds, "of all three phases")->capture_default_str();
   app.add_flag("--json", shape.json, "print one JSON object");
   CLI11_PARSE(app, argc, argv);
   return grey::bench::run(shape);

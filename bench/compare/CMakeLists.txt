@@ -30,10 +30,11 @@ target_compile_options(compare_messages PRIVATE -w)
 target_include_directories(compare_messages SYSTEM PUBLIC ${generated})
 target_link_libraries(compare_messages PUBLIC PkgConfig::GRPC PkgConfig::PROTOBUF)
 
-grey_program(compare_bare_server
-  SOURCES servers/bare_server_main.cc servers/bare_server.cc servers/group_log.cc servers/skeleton.cc
-          ../bare_ring.cc
+set(skeleton servers/bare_server.cc servers/group_log.cc servers/skeleton.cc ../bare_ring.cc)
+grey_program(compare_bare_server SOURCES servers/bare_server_main.cc servers/mesh.cc ${skeleton}
   DEPS base LIBS PkgConfig::URING)
+grey_program(compare_rocksdb_server SOURCES servers/rocksdb_server_main.cc ${skeleton}
+  DEPS base storage_rocksdb LIBS PkgConfig::URING)
 grey_program(compare_grey_server SOURCES servers/grey_server_main.cc
   DEPS base protocol rpc transport transport_select storage_memory cluster_ring cluster_node
   LIBS spdlog::spdlog)
@@ -49,13 +50,15 @@ grey_program(grey-compare
        transport_select
   LIBS CLI11::CLI11 nlohmann_json::nlohmann_json PkgConfig::URING compare_messages)
 add_dependencies(grey-compare greyd compare_bare_server compare_grey_server compare_grpc_server
-  lanes_bench overload_bench)
+  compare_rocksdb_server lanes_bench overload_bench)
 
 # Only when asked for by name: `make build` goes on without them.
 set_target_properties(grey-compare compare_bare_server compare_grey_server compare_grpc_server
-  compare_messages PROPERTIES EXCLUDE_FROM_ALL ON)
+  compare_rocksdb_server compare_messages PROPERTIES EXCLUDE_FROM_ALL ON)
 
 if(NOT GREY_SANITIZE)  # as greyd
-  target_sources(compare_grey_server PRIVATE ${CMAKE_SOURCE_DIR}/apps/greyd/allocator.cc)
-  target_link_libraries(compare_grey_server PRIVATE jemalloc)
+  foreach(server compare_grey_server compare_rocksdb_server)
+    target_sources(${server} PRIVATE ${CMAKE_SOURCE_DIR}/apps/greyd/allocator.cc)
+    target_link_libraries(${server} PRIVATE jemalloc)
+  endforeach()
 endif()

@@ -37,11 +37,13 @@ Sample latencies_of(const json& phase) {
 }  // namespace
 
 Row run_lanes(const std::string& folder, const RunOptions& options) {
-  Row row{
-      .id = "control",
-      .title = "PING on the control lane while bulk is saturated",
-      .contestants = {{.id = "busy", .name = "beside full bulk"}, {.id = "idle", .name = "idle"}},
-      .targets = {{measure::p999_us, "busy", "idle", Bound::at_most, 3}}};
+  Row row{.id = "control",
+          .title = "PING on the control lane while bulk is saturated",
+          .contestants = {{.id = "busy", .name = "beside full bulk"},
+                          {.id = "idle", .name = "idle"},
+                          {.id = "spinning", .name = "no bulk, processors kept busy"}},
+          .targets = {{measure::p999_us, "busy", "idle", Bound::at_most, 3}},
+          .limits = {{measure::p999_us, "spinning", "idle", Bound::at_most, 3}}};
   for (int round = 0; round < options.rounds; ++round) {
     options.progress("control: round " + std::to_string(round + 1));
     const json found = output_of("'" + folder + "/lanes_bench' --json --rounds 1 --seconds " +
@@ -52,6 +54,7 @@ Row run_lanes(const std::string& folder, const RunOptions& options) {
     }
     row.contestants[0].rounds.push_back(latencies_of(found.at("bulk_lane_full")));
     row.contestants[1].rounds.push_back(latencies_of(found.at("idle")));
+    row.contestants[2].rounds.push_back(latencies_of(found.at("processors_busy")));
   }
   return row;
 }

@@ -21,19 +21,22 @@ Shape shape(Operation operation, int connections, int depth, std::size_t value_b
 }
 
 void add_store_rows(std::vector<RowPlan>& rows) {
-  rows.push_back({"put",
-                  "durable quorum put, 3 nodes, 100 B, 50 clients",
-                  shape(Operation::put, 50, 1, 100),
-                  {"grey", "grey-spread", "grey-library", "etcd", "redis", "skeleton"},
-                  {{per_second, "grey", "etcd", at_least, 4},
-                   {per_second, "grey", "redis", at_least, 1.6},
-                   {per_second, "grey", "skeleton", at_least, 0.7},
-                   {p99_us, "grey", "etcd", at_most, 1.0 / 3}}});
+  rows.push_back(
+      {"put",
+       "durable quorum put, 3 nodes, 100 B, 50 clients",
+       shape(Operation::put, 50, 1, 100),
+       {"grey", "grey-spread", "grey-library", "etcd", "redis", "skeleton", "skeleton-rocksdb"},
+       {{per_second, "grey", "etcd", at_least, 4},
+        {per_second, "grey", "redis", at_least, 1.6},
+        {per_second, "grey", "skeleton", at_least, 0.7},
+        {p99_us, "grey", "etcd", at_most, 1.0 / 3}}});
+  rows.back().limits = {{per_second, "skeleton-rocksdb", "skeleton", at_least, 0.7}};
   rows.push_back({"put-pipelined",
                   "durable quorum put, 100 B, 50 connections pipelined by 16",
                   shape(Operation::put, 50, 16, 100),
-                  {"grey-patient", "skeleton"},
+                  {"grey-patient", "skeleton", "skeleton-rocksdb"},
                   {{per_second, "grey-patient", "skeleton", at_least, 0.5}}});
+  rows.back().limits = {{per_second, "skeleton-rocksdb", "skeleton", at_least, 0.5}};
   rows.push_back({"put-one",
                   "durable quorum put, 1 client",
                   shape(Operation::put, 1, 1, 100),
@@ -116,10 +119,12 @@ void add_long_rows(std::vector<RowPlan>& rows) {
   rows.push_back({"nodes",
                   "CPU of a put with more nodes, and clients in proportion",
                   puts,
-                  {"grey-spread", "grey-5-nodes", "grey-9-nodes"},
+                  {"grey-spread", "grey-5-nodes", "grey-9-nodes", "mesh-3", "mesh-5", "mesh-9"},
                   {{servers_cpu_us, "grey-5-nodes", "grey-spread", at_most, 1.1},
                    {servers_cpu_us, "grey-9-nodes", "grey-spread", at_most, 1.1}},
                   true});
+  rows.back().limits = {{servers_cpu_us, "mesh-5", "mesh-3", at_most, 1.1},
+                        {servers_cpu_us, "mesh-9", "mesh-3", at_most, 1.1}};
   rows.push_back({"shards",
                   "CPU of a put with two event loops a node",
                   puts,

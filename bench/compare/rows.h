@@ -15,8 +15,9 @@ struct RowPlan {
   Shape shape;
   std::vector<std::string> systems;  // in the order in which they are told
   std::vector<Target> targets;
-  bool is_long = false;   // only with --long
-  bool is_quick = false;  // steady: a quarter of the measured time will do
+  bool is_long = false;             // only with --long
+  bool is_quick = false;            // steady: a quarter of the measured time will do
+  std::vector<Target> limits = {};  // as Row has them
 };
 
 const std::vector<RowPlan>& row_plans();

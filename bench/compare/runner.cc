@@ -50,6 +50,7 @@ class RowRun {
     row_.id = plan.id;
     row_.title = plan.title;
     row_.targets = options.before ? as_good_as_before(plan) : plan.targets;
+    if (!options.before) row_.limits = plan.limits;
   }
 
   Row run() {
@@ -141,7 +142,9 @@ Row run_row(const RowPlan& plan, const RunOptions& options) {
   left.shape.keys = options.keys;
   for (const std::string& id : options.without) {
     std::erase(left.systems, id);
-    std::erase_if(left.targets, [&](const Target& t) { return t.of == id || t.against == id; });
+    const auto needs_it = [&](const Target& t) { return t.of == id || t.against == id; };
+    std::erase_if(left.targets, needs_it);
+    std::erase_if(left.limits, needs_it);
   }
   return RowRun(left, options).run();
 }

@@ -74,6 +74,19 @@ const std::vector<SystemKind>& system_kinds() {
        make_skeleton},
       {"skeleton-memory", "skeleton quorum without disk", "The same, nothing written.",
        make_skeleton_without_disk},
+      {"skeleton-rocksdb", "skeleton quorum with RocksDB",
+       "The skeleton with its disk, and in each process a thread that puts keys and values into a "
+       "RocksDB after they are answered, as Grey's engine does and with its settings. No ballots, "
+       "no "
+       "checksums, no protocol.",
+       make_skeleton_with_rocksdb},
+      {"mesh-3", "skeleton mesh of 3",
+       "Bare processes that each have clients and a log. A request goes to its process's log and "
+       "to "
+       "one of two others that are drawn for it; the third copy is never made.",
+       make_mesh<3>},
+      {"mesh-5", "skeleton mesh of 5", "The same, clients in proportion.", make_mesh<5>},
+      {"mesh-9", "skeleton mesh of 9", "The same, clients in proportion.", make_mesh<9>},
       {"bare-echo", "bare io_uring", "An echo over bare io_uring, both ends.", make_bare_echo},
       {"bare-send", "bare send", "send() to a process that only reads.", make_bare_send},
       {"bare-disk", "write + fdatasync",

@@ -57,9 +57,11 @@ std::string to_json(const Report& report) {
     ordered_json json = {{"id", row.id},
                          {"title", row.title},
                          {"targets", ordered_json::array()},
+                         {"limits", ordered_json::array()},
                          {"systems", ordered_json::array()},
                          {"problems", row.problems}};
     for (const Target& target : row.targets) json["targets"].push_back(json_of(row, target));
+    for (const Target& limit : row.limits) json["limits"].push_back(json_of(row, limit));
     for (const Contestant& contestant : row.contestants) {
       json["systems"].push_back(json_of(contestant));
     }

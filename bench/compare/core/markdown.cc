@@ -27,6 +27,14 @@ std::string targets_of(const Report& report) {
   return out;
 }
 
+std::string limits_of(const Report& report) {
+  std::string lines;
+  for (const auto& cells : limit_lines(report)) lines += line(cells);
+  if (lines.empty()) return "";
+  return "| what | limit | Grey's target | found of the limit |\n|---|---|---|---|\n" + lines +
+         "\n";
+}
+
 /// A line for each system that has the measure `required`; null: that has any.
 std::string systems_of(const Report& report, std::span<const Column> shown, const char* required) {
   std::vector<std::string> head = {"what", "system"};
@@ -55,7 +63,7 @@ std::string systems_of(const Report& report, std::span<const Column> shown, cons
 }  // namespace
 
 std::string to_markdown(const Report& report) {
-  std::string out = targets_of(report) + "\n";
+  std::string out = targets_of(report) + "\n" + limits_of(report);
   out += systems_of(report, columns, nullptr);
   out += systems_of(report, stage_columns, measure::node_us);
   for (const auto& [name, value] : report.environment) out += "- " + name + ": " + value + "\n";

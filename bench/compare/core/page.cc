@@ -159,6 +159,10 @@ std::string to_page(const Report& report) {
     out += "<p class=\"note\">" + escape_html(note) + "</p>\n";
   }
   out += "<h2>Targets</h2>\n" + table({"what", "target", "found", ""}, targets);
+  if (const auto limits = limit_lines(report); !limits.empty()) {
+    out += "<h2>What the machine leaves room for</h2>\n" +
+           table({"what", "limit", "Grey's target", "found of the limit"}, limits);
+  }
   for (const Row& row : report.rows) out += section(row);
   out += "<h2>Settings</h2>\n" + ctl::pairs("settings", report.settings);
   out += "<h2>Environment</h2>\n" + ctl::pairs("environment", report.environment);

@@ -67,6 +67,9 @@ struct Row {
   std::string title;  // "durable put, 3 nodes, 100 B, 50 clients"
   std::vector<Contestant> contestants = {};
   std::vector<Target> targets = {};
+  /// The same goals held against programs that do less than Grey has to: whether the machine leaves
+  /// room for them. They change no verdict.
+  std::vector<Target> limits = {};
   std::vector<std::string> problems = {};  // why a figure is missing or doubtful
 
   const Contestant* find(const std::string& contestant) const noexcept;
@@ -92,7 +95,7 @@ struct Report {
 
 /// A document for programs: every sample, spreads, verdicts.
 std::string to_json(const Report& report);
-/// Two tables: the targets, to be quoted; and what each system did.
+/// Tables: the targets, to be quoted; their limits; and what each system did.
 std::string to_markdown(const Report& report);
 /// One HTML page that needs nothing from elsewhere, no script either.
 std::string to_page(const Report& report);

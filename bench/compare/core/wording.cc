@@ -84,4 +84,16 @@ std::string verdict(const Row& row, const Target& target) {
   return is_within_spread(row, target) ? "missed, within the spread" : "missed";
 }
 
+std::vector<std::vector<std::string>> limit_lines(const Report& report) {
+  std::vector<std::vector<std::string>> lines;
+  for (const Row& row : report.rows) {
+    for (const Target& limit : row.limits) {
+      const Contestant* of = row.find(limit.of);
+      lines.push_back({row.title, of == nullptr ? limit.of : of->name, in_words(row, limit),
+                       figure(found(row, limit))});
+    }
+  }
+  return lines;
+}
+
 }  // namespace grey::compare

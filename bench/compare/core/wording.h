@@ -45,4 +45,7 @@ inline constexpr Column stage_columns[] = {{measure::p50_us, "at the client, p50
 /// null: any of them.
 bool is_told(const Contestant& contestant, std::span<const Column> shown, const char* required);
 
+/// A line for each of the rows' limits: the load, the program, Grey's goal, what was found.
+std::vector<std::vector<std::string>> limit_lines(const Report& report);
+
 }  // namespace grey::compare

@@ -22,12 +22,15 @@ struct Client : bench::BareConnection {
 
 class Clients {
  public:
-  Clients(std::uint16_t port, const Shape& shape, Dialogue& dialogue, Meter& meter)
+  Clients(const std::vector<std::uint16_t>& ports, const Shape& shape, Dialogue& dialogue,
+          Meter& meter)
       : shape_(shape),
         dialogue_(dialogue),
         meter_(meter),
         clients_(static_cast<std::size_t>(shape.connections)) {
-    for (Client& client : clients_) client.descriptor = bench::connect_to(port);
+    for (std::size_t i = 0; i < clients_.size(); ++i) {
+      clients_[i].descriptor = bench::connect_to(ports[i % ports.size()]);
+    }
   }
   ~Clients() {
     for (const Client& client : clients_) ::close(client.descriptor);
@@ -109,8 +112,9 @@ class Clients {
 
 }  // namespace
 
-Status run_stream_load(std::uint16_t port, const Shape& shape, Dialogue& dialogue, Meter& meter) {
-  return Clients(port, shape, dialogue, meter).run();
+Status run_stream_load(const std::vector<std::uint16_t>& ports, const Shape& shape,
+                       Dialogue& dialogue, Meter& meter) {
+  return Clients(ports, shape, dialogue, meter).run();
 }
 
 }  // namespace grey::compare

@@ -3,6 +3,7 @@
 #pragma once
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "base/bytes.h"
 #include "base/error.h"
@@ -22,8 +23,10 @@ class Dialogue {
   virtual std::size_t hear(std::string_view bytes, std::string_view& failure) = 0;
 };
 
+/// Connections go to the ports in turn.
 /// Returns when the meter has enough and everything that was asked is answered. Fails with
 /// connection_reset if the server goes, and no_quorum if answers do not come.
-Status run_stream_load(std::uint16_t port, const Shape& shape, Dialogue& dialogue, Meter& meter);
+Status run_stream_load(const std::vector<std::uint16_t>& ports, const Shape& shape,
+                       Dialogue& dialogue, Meter& meter);
 
 }  // namespace grey::compare

@@ -1,6 +1,7 @@
 #include "bench/compare/peers/grey_library.h"
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <deque>
 
 #include <grey/client.h>
@@ -27,14 +28,19 @@ class LibraryLoad {
     for (Client& client : clients_) {
       for (int i = 0; i < shape_.depth; ++i) ask(client);
     }
-    while (!over_) {
-      context_.run_one_for(std::chrono::milliseconds(5));
-      over_ = meter_.is_over(clock_.now());
-    }
+    tick();
+    while (!over_) context_.run_one();
     run_until_idle();
   }
 
  private:
+  // Not a look at the clock after each handler, of which an operation has several.
+  void tick() {
+    over_ = meter_.is_over(clock_.now());
+    if (over_) return;
+    timer_.expires_after(std::chrono::milliseconds(5));
+    timer_.async_wait([this](const boost::system::error_code&) { tick(); });
+  }
   void run_until_idle() {
     while (outstanding_ > 0) context_.run_one_for(std::chrono::milliseconds(5));
   }
@@ -72,6 +78,7 @@ class LibraryLoad {
   const std::string value_;
   const SystemClock clock_;
   boost::asio::io_context context_{1};
+  boost::asio::steady_timer timer_{context_};
   std::deque<Client> clients_;
   std::size_t outstanding_ = 0;
   bool begun_ = false;

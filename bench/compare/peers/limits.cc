@@ -59,7 +59,7 @@ class BareEcho final : public BareSystem {
   explicit BareEcho(const Programs& programs) : BareSystem(programs, "echo") {}
   Status drive(const Shape& shape, Meter& meter) override {
     Fixed echo(Bytes(shape.value_bytes, 'm'), shape.value_bytes);
-    return run_stream_load(port_, shape, echo, meter);
+    return run_stream_load({port_}, shape, echo, meter);
   }
 };
 
@@ -124,10 +124,41 @@ class BareDisk final : public System {
   std::size_t at_ = 0;
 };
 
+/// What skeletons are asked. Keys are made only for who looks at them.
+class Records final : public Dialogue {
+ public:
+  Records(const Shape& shape, bool has_keys) : has_keys_(has_keys), keys_(shape.keys) {
+    constexpr std::uint32_t small = skeleton_key_bytes;  // a key, or an acknowledgement
+    const auto value = static_cast<std::uint32_t>(shape.value_bytes);
+    const bool reads = shape.operation == Operation::get;
+    head_ = {reads ? small : small + value, reads ? value : small};
+    request_.assign(sizeof head_ + head_.record_bytes, 'r');
+    std::memcpy(request_.data(), &head_, sizeof head_);
+  }
+  void ask(Bytes& out) override {
+    if (has_keys_)
+      request_.replace(sizeof head_, skeleton_key_bytes, ByteView(key_name(keys_.next())));
+    out += request_;
+  }
+  std::size_t hear(std::string_view bytes, std::string_view&) override {
+    return bytes.size() < head_.answer_bytes ? 0 : head_.answer_bytes;
+  }
+
+ private:
+  const bool has_keys_;
+  KeyOrder keys_;
+  SkeletonHead head_;
+  Bytes request_;
+};
+
+enum class Keeps { nothing, log, database };
+
 class Skeleton final : public System {
  public:
-  Skeleton(const Programs& programs, bool has_disk)
-      : program_(programs.folder + "/compare_bare_server"), has_disk_(has_disk) {}
+  Skeleton(const Programs& programs, Keeps keeps)
+      : program_(programs.folder +
+                 (keeps == Keeps::database ? "/compare_rocksdb_server" : "/compare_bare_server")),
+        keeps_(keeps) {}
   Status start(const std::string& directory) override {
     const auto ports = processes_.reserve_ports(3);
     if (!ports) return std::unexpected(ports.error());
@@ -135,7 +166,7 @@ class Skeleton final : public System {
     for (const std::size_t i : {1u, 2u, 0u}) {
       std::vector<std::string> arguments = {program_, i == 0 ? "lead" : "follow", name(i)};
       if (i == 0) arguments.insert(arguments.end(), {name(1), name(2)});
-      if (has_disk_) arguments.push_back(directory + "/" + name(i));
+      if (keeps_ != Keeps::nothing) arguments.push_back(directory + "/" + name(i));
       if (Status up = processes_.start(arguments, directory + "/log"); !up) return up;
       if (Status up = processes_.wait_for((*ports)[i]); !up) return up;
     }
@@ -144,20 +175,46 @@ class Skeleton final : public System {
   }
   std::vector<pid_t> processes() const override { return processes_.ids(); }
   Status drive(const Shape& shape, Meter& meter) override {
-    constexpr std::uint32_t small = 16;  // a key, or an acknowledgement
-    const auto value = static_cast<std::uint32_t>(shape.value_bytes);
-    const bool reads = shape.operation == Operation::get;
-    const SkeletonHead head = {reads ? small : small + value, reads ? value : small};
-    Bytes request(sizeof head + head.record_bytes, 'r');
-    std::memcpy(request.data(), &head, sizeof head);
-    Fixed records(std::move(request), head.answer_bytes);
-    return run_stream_load(port_, shape, records, meter);
+    Records records(shape, keeps_ == Keeps::database);
+    return run_stream_load({port_}, shape, records, meter);
   }
 
  private:
   const std::string program_;
-  const bool has_disk_;
+  const Keeps keeps_;
   std::uint16_t port_ = 0;
+  Processes processes_;
+};
+
+class Mesh final : public System {
+ public:
+  Mesh(const Programs& programs, std::size_t members)
+      : program_(programs.folder + "/compare_bare_server"), members_(members) {}
+  Status start(const std::string& directory) override {
+    const auto ports = processes_.reserve_ports(members_);
+    if (!ports) return std::unexpected(ports.error());
+    ports_ = *ports;
+    const auto name = [&](std::size_t i) { return std::to_string(ports_[i % members_]); };
+    for (std::size_t i = 0; i < members_; ++i) {
+      std::vector<std::string> arguments = {program_, "mesh", name(i), directory + "/" + name(i)};
+      for (std::size_t other = 1; other < members_; ++other) arguments.push_back(name(i + other));
+      if (Status up = processes_.start(arguments, directory + "/log"); !up) return up;
+      if (Status up = processes_.wait_for(ports_[i]); !up) return up;
+    }
+    return {};
+  }
+  std::vector<pid_t> processes() const override { return processes_.ids(); }
+  Status drive(const Shape& wanted, Meter& meter) override {
+    Shape shape = wanted;
+    shape.connections = shape.connections * static_cast<int>(members_) / 3;
+    Records records(shape, false);
+    return run_stream_load(ports_, shape, records, meter);
+  }
+
+ private:
+  const std::string program_;
+  const std::size_t members_;
+  std::vector<std::uint16_t> ports_;
   Processes processes_;
 };
 
@@ -171,10 +228,16 @@ std::unique_ptr<System> make_bare_send(const Programs& programs) {
 }
 std::unique_ptr<System> make_bare_disk(const Programs&) { return std::make_unique<BareDisk>(); }
 std::unique_ptr<System> make_skeleton(const Programs& programs) {
-  return std::make_unique<Skeleton>(programs, true);
+  return std::make_unique<Skeleton>(programs, Keeps::log);
 }
 std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs) {
-  return std::make_unique<Skeleton>(programs, false);
+  return std::make_unique<Skeleton>(programs, Keeps::nothing);
+}
+std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs) {
+  return std::make_unique<Skeleton>(programs, Keeps::database);
+}
+std::unique_ptr<System> make_mesh_of(const Programs& programs, std::size_t members) {
+  return std::make_unique<Mesh>(programs, members);
 }
 
 }  // namespace grey::compare

@@ -12,5 +12,13 @@ std::unique_ptr<System> make_bare_disk(const Programs& programs);
 /// Three processes, answers on the second acknowledgement; with and without a disk.
 std::unique_ptr<System> make_skeleton(const Programs& programs);
 std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs);
+/// With a disk, and a RocksDB behind each log.
+std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs);
+/// So many processes without a leader (servers/mesh.h), and clients in proportion to three.
+std::unique_ptr<System> make_mesh_of(const Programs& programs, std::size_t members);
+template <std::size_t Members>
+std::unique_ptr<System> make_mesh(const Programs& programs) {
+  return make_mesh_of(programs, Members);
+}
 
 }  // namespace grey::compare

@@ -101,10 +101,10 @@ class Redis final : public System {
   Status drive(const Shape& shape, Meter& meter) override {
     if (shape.operation == Operation::get) {
       Getting getting(shape);
-      return run_stream_load(port_, shape, getting, meter);
+      return run_stream_load({port_}, shape, getting, meter);
     }
     Setting setting(shape, durable_);
-    return run_stream_load(port_, shape, setting, meter);
+    return run_stream_load({port_}, shape, setting, meter);
   }
 
  private:
@@ -148,7 +148,7 @@ class Redis final : public System {
       Asking asking;
       Meter meter({.operations = 1});
       const Shape once{.connections = 1};
-      if (Status ran = run_stream_load(port_, once, asking, meter); !ran) return ran;
+      if (Status ran = run_stream_load({port_}, once, asking, meter); !ran) return ran;
       if (meter.failures() == 0) return {};
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }

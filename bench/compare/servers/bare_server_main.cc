@@ -4,6 +4,7 @@
 //   sink PORT                               reads what comes, one connection at a time
 //   lead PORT FOLLOWER FOLLOWER [LOG_FILE]  the skeleton quorum (skeleton.h)
 //   follow PORT [LOG_FILE]
+//   mesh PORT LOG_FILE OTHER OTHER...       one of many without a leader (mesh.h)
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "bench/compare/servers/bare_server.h"
+#include "bench/compare/servers/mesh.h"
 #include "bench/compare/servers/skeleton.h"
 
 namespace grey::compare {
@@ -50,7 +52,12 @@ int run(const std::vector<std::string>& arguments) {
   if (what == "sink") sink(port_from(at(1)));
   if (what == "lead") lead_skeleton(port_from(at(1)), {port_from(at(2)), port_from(at(3))}, at(4));
   if (what == "follow") follow_skeleton(port_from(at(1)), at(2));
-  std::fprintf(stderr, "usage: compare_bare_server echo|sink|lead|follow PORT ...\n");
+  if (what == "mesh" && arguments.size() >= 5) {
+    std::vector<std::uint16_t> others;
+    for (std::size_t i = 3; i < arguments.size(); ++i) others.push_back(port_from(at(i)));
+    serve_in_mesh(port_from(at(1)), others, at(2));
+  }
+  std::fprintf(stderr, "usage: compare_bare_server echo|sink|lead|follow|mesh PORT ...\n");
   return 1;
 }
 

@@ -25,8 +25,12 @@ int create(const std::string& path) {
 
 }  // namespace
 
-GroupLog::GroupLog(bench::BareRing& ring, std::uint64_t cookie, const std::string& file)
-    : ring_(ring), cookie_(cookie), file_(file.empty() ? -1 : create(file)) {}
+GroupLog::GroupLog(bench::BareRing& ring, std::uint64_t cookie, const std::string& file,
+                   Reader reader)
+    : ring_(ring),
+      cookie_(cookie),
+      reader_(std::move(reader)),
+      file_(file.empty() ? -1 : create(file)) {}
 
 void GroupLog::write() {
   if (busy_ || pending_.empty()) return;
@@ -52,6 +56,7 @@ void GroupLog::written(int result) {
   at_ += group_.size();
   durable_ += group_.size();
   busy_ = false;
+  if (reader_) reader_(group_);
 }
 
 }  // namespace grey::compare

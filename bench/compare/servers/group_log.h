@@ -3,6 +3,7 @@
 // no metadata to write.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "base/bytes.h"
@@ -12,8 +13,12 @@ namespace grey::compare {
 
 class GroupLog {
  public:
+  /// Gets each group once it is on the disk.
+  using Reader = std::function<void(ByteView)>;
+
   /// `cookie` is that of its operations on the ring. No file: bytes count as durable at once.
-  GroupLog(bench::BareRing& ring, std::uint64_t cookie, const std::string& file);
+  GroupLog(bench::BareRing& ring, std::uint64_t cookie, const std::string& file,
+           Reader reader = {});
 
   void append(std::string_view bytes) { pending_ += bytes; }
   /// Writes what is pending, unless a group is on its way.
@@ -25,6 +30,7 @@ class GroupLog {
  private:
   bench::BareRing& ring_;
   std::uint64_t cookie_;
+  Reader reader_;
   int file_ = -1;
   std::uint64_t at_ = 0;  // in the file
   std::uint64_t durable_ = 0;

@@ -6,7 +6,6 @@
 #include <deque>
 
 #include "bench/compare/servers/bare_server.h"
-#include "bench/compare/servers/group_log.h"
 
 namespace grey::compare {
 
@@ -18,8 +17,8 @@ using Client = BareServer::Client;
 class Leader {
  public:
   Leader(std::uint16_t port, const std::vector<std::uint16_t>& followers,
-         const std::string& log_file)
-      : server_(port), log_(server_.ring(), log_cookie, log_file) {
+         const std::string& log_file, const GroupLog::Reader& reader)
+      : server_(port), log_(server_.ring(), log_cookie, log_file, reader) {
     for (std::size_t i = 0; i < followers_.size(); ++i) {
       followers_[i].descriptor = bench::connect_to(followers[i]);
       server_.ring().adopt(followers_[i]);
@@ -52,14 +51,9 @@ class Leader {
     const bool continued = !client.rest.empty();
     if (continued) client.rest += bytes;
     const std::string_view all = continued ? std::string_view(client.rest) : bytes;
-    std::size_t whole = 0, answers = 0;
-    SkeletonHead head;
-    while (all.size() - whole >= sizeof head) {
-      std::memcpy(&head, all.data() + whole, sizeof head);
-      if (all.size() - whole < sizeof head + head.record_bytes) break;
-      whole += sizeof head + head.record_bytes;
-      answers += head.answer_bytes;
-    }
+    std::size_t answers = 0;
+    const std::size_t whole =
+        for_each_request(all, [&](SkeletonHead head, ByteView) { answers += head.answer_bytes; });
     if (whole > 0) {
       const std::string_view records = all.substr(0, whole);
       log_.append(records);
@@ -102,13 +96,14 @@ class Leader {
 }  // namespace
 
 void lead_skeleton(std::uint16_t port, const std::vector<std::uint16_t>& followers,
-                   const std::string& log_file) {
-  Leader(port, followers, log_file).run();
+                   const std::string& log_file, const GroupLog::Reader& reader) {
+  Leader(port, followers, log_file, reader).run();
 }
 
-void follow_skeleton(std::uint16_t port, const std::string& log_file) {
+void follow_skeleton(std::uint16_t port, const std::string& log_file,
+                     const GroupLog::Reader& reader) {
   BareServer server(port);
-  GroupLog log(server.ring(), log_cookie, log_file);
+  GroupLog log(server.ring(), log_cookie, log_file, reader);
   Client* leader = nullptr;
   std::uint64_t told = 0;
   server.serve(

@@ -7,8 +7,11 @@
 // many bytes of it are durable.
 #pragma once
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <vector>
+
+#include "bench/compare/servers/group_log.h"
 
 namespace grey::compare {
 
@@ -17,9 +20,27 @@ struct SkeletonHead {
   std::uint32_t answer_bytes = 0;
 };
 
+/// What a record begins with.
+inline constexpr std::uint32_t skeleton_key_bytes = 16;
+
+/// `take(head, record)` for each whole request at the front of `bytes`. Returns their size.
+template <typename Take>
+std::size_t for_each_request(ByteView bytes, Take take) {
+  std::size_t whole = 0;
+  SkeletonHead head;
+  while (bytes.size() - whole >= sizeof head) {
+    std::memcpy(&head, bytes.data() + whole, sizeof head);
+    if (bytes.size() - whole < sizeof head + head.record_bytes) break;
+    take(head, ByteView(bytes.data() + whole + sizeof head, head.record_bytes));
+    whole += sizeof head + head.record_bytes;
+  }
+  return whole;
+}
+
 /// Serve until killed. `log_file` empty: nothing is written, bytes count as durable at once.
 [[noreturn]] void lead_skeleton(std::uint16_t port, const std::vector<std::uint16_t>& followers,
-                                const std::string& log_file);
-[[noreturn]] void follow_skeleton(std::uint16_t port, const std::string& log_file);
+                                const std::string& log_file, const GroupLog::Reader& reader = {});
+[[noreturn]] void follow_skeleton(std::uint16_t port, const std::string& log_file,
+                                  const GroupLog::Reader& reader = {});
 
 }  // namespace grey::compare
