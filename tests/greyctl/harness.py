@@ -24,6 +24,7 @@ def clean_environment(home, **more):
     kept = {name: value for name, value in os.environ.items()
             if not name.startswith(("GREY_", "XDG_")) or name == "GREY_TRANSPORT"}
     kept["HOME"] = home
+    kept["TMPDIR"] = home  # what a killed `greyctl dev --temporary` leaves goes with the test
     kept.update(more)
     return kept
 
