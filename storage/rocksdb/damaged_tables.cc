@@ -27,11 +27,15 @@ Result<std::unique_ptr<rocksdb::DB>> open_at_rest(const std::string& path,
   auto tuning = tuned(options);
   tuning.env = &environment;
   tuning.disable_auto_compactions = true;
-  const auto journal =
-      Journal::open({.directory = path, .files = environment.GetFileSystem(), .file_bytes = 0},
-                    [](ByteView, const GroupPlace&) { return KeptList(); });
+  auto database = open_database(tuning, path);
+  if (!database) return database;
+  const auto journal = Journal::open({.directory = path,
+                                      .files = environment.GetFileSystem(),
+                                      .file_bytes = 0,
+                                      .in_tables = (*database)->GetLatestSequenceNumber()},
+                                     [](ByteView, const GroupPlace&) { return KeptList(); });
   if (!journal) return std::unexpected(journal.error());
-  return open_database(tuning, path);
+  return database;
 }
 
 std::vector<rocksdb::LiveFileMetaData> tables_of(rocksdb::DB& database) {

@@ -12,6 +12,7 @@ namespace grey::storage {
 inline rocksdb::IOStatus read_part(const rocksdb::FSRandomAccessFile& file, std::uint64_t offset,
                                    std::size_t size, Bytes& into) {
   char* buffer = resize_for_overwrite(into, size);
+  if (size == 0) return rocksdb::IOStatus::OK();  // RocksDB would call that an error of the device
   rocksdb::Slice got;
   const rocksdb::IOStatus status =
       file.Read(offset, size, rocksdb::IOOptions(), &got, buffer, nullptr);

@@ -20,6 +20,7 @@
 #include <deque>
 #include <functional>
 #include <future>
+#include <limits>
 #include <memory>
 #include <string>
 #include <vector>
@@ -29,6 +30,7 @@
 #include "storage/journal_format.h"
 #include "storage/rocksdb/aligned_memory.h"
 #include "storage/rocksdb/journal_files.h"
+#include "storage/rocksdb/journal_mark.h"
 #include "storage/rocksdb/kept_files.h"
 #include "storage/rocksdb/kept_list.h"
 #include "storage/rocksdb/kept_values.h"
@@ -42,14 +44,16 @@ class Journal {
     std::shared_ptr<rocksdb::FileSystem> files;
     std::uint64_t file_bytes;  // of each; one for a larger group is larger
     std::shared_ptr<KeptFiles> kept = std::make_shared<KeptFiles>();
+    /// The newest change that RocksDB has found when it was opened.
+    rocksdb::SequenceNumber in_tables = std::numeric_limits<rocksdb::SequenceNumber>::max();
   };
   /// Takes the data of one group, and says which of its values stay in the journal.
   using Replay = std::function<Result<KeptList>(ByteView data, const GroupPlace& place)>;
 
   /// Gives `replay` all groups that tables may lack, in order; some that they have may come again.
   /// Once they are durable there, and before anything else is written: end_replay(). Fails with
-  /// storage_corrupt if a group that had been completed is damaged or missing, and as `replay`
-  /// does.
+  /// storage_corrupt if a group that had been completed is damaged or missing, also from the
+  /// tables, and as `replay` does.
   static Result<std::unique_ptr<Journal>> open(Options options, const Replay& replay);
   ~Journal();
   Journal(const Journal&) = delete;
@@ -100,9 +104,12 @@ class Journal {
   };
   struct Found;
 
-  explicit Journal(Options options) : options_(std::move(options)) {}
+  explicit Journal(Options options)
+      : options_(std::move(options)), marks_(*options_.files, options_.directory) {}
   Status recover(const Replay& replay);
   Result<std::vector<Found>> find_files();
+  Status check_mark(const std::vector<Found>& found);
+  Status mark_flushed();
   Status read_groups(Found& found, Bytes& content) const;
   Result<GroupPlace> append(JournalGroup group);
   ByteView blocks_of(const JournalGroup& group);
@@ -124,6 +131,7 @@ class Journal {
                                 NewBlocks blocks);
 
   const Options options_;
+  JournalMarkFile marks_;
   std::deque<File> needed_;  // the oldest first; the last is being written
   std::vector<File> others_;
   std::future<Result<File>> coming_;                 // being made

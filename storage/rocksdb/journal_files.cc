@@ -68,16 +68,16 @@ IOStatus sync_names(rocksdb::FileSystem& files, const std::string& directory) {
 }
 
 IOStatus make_journal_file(rocksdb::FileSystem& files, const std::string& directory,
-                           std::uint64_t number, std::uint64_t bytes, NewBlocks blocks) {
+                           const std::string& path, std::uint64_t bytes, NewBlocks blocks) {
   const IOOptions options;
-  const std::string unfinished = path_of(directory, number, unfinished_journal_suffix);
+  const std::string unfinished = path + Bytes(unfinished_suffix);
   std::unique_ptr<rocksdb::FSWritableFile> file;
   IOStatus status = files.NewWritableFile(unfinished, in_place(true), &file, nullptr);
   if (!status.ok()) status = files.NewWritableFile(unfinished, in_place(false), &file, nullptr);
   if (status.ok()) status = give_blocks(*file, bytes, blocks);
   if (status.ok()) status = file->Close(options, nullptr);
   if (status.ok()) {
-    status = files.RenameFile(unfinished, journal_path(directory, number), options, nullptr);
+    status = files.RenameFile(unfinished, path, options, nullptr);
   }
   if (status.ok()) status = sync_names(files, directory);
   if (!status.ok()) files.DeleteFile(unfinished, options, nullptr).PermitUncheckedError();

@@ -12,7 +12,7 @@
 namespace grey::storage {
 
 inline constexpr ByteView journal_suffix = ".journal";
-inline constexpr ByteView unfinished_journal_suffix = ".journal-part";
+inline constexpr ByteView unfinished_suffix = "-part";  // behind the name that it will have
 inline constexpr ByteView kept_list_suffix = ".kept";
 
 /// The number in a name such as 17.journal; 0: it is no such name.
@@ -28,7 +28,7 @@ rocksdb::IOStatus sync_names(rocksdb::FileSystem& files, const std::string& dire
 enum class NewBlocks : std::uint8_t { written, reserved };
 /// Makes a file of the journal with all of its blocks, durable; it is there whole or not at all.
 rocksdb::IOStatus make_journal_file(rocksdb::FileSystem& files, const std::string& directory,
-                                    std::uint64_t number, std::uint64_t bytes, NewBlocks blocks);
+                                    const std::string& path, std::uint64_t bytes, NewBlocks blocks);
 /// Opens one to be written over in place, past the page cache if the file system can do that.
 rocksdb::IOStatus open_journal_file(rocksdb::FileSystem& files, const std::string& path,
                                     std::unique_ptr<rocksdb::FSWritableFile>& file);

@@ -38,7 +38,8 @@ Result<std::unique_ptr<Journal>> open_journal(rocksdb::DB& database, std::uint64
   auto journal = Journal::open({.directory = database.GetName(),
                                 .files = database.GetEnv()->GetFileSystem(),
                                 .file_bytes = file_bytes,
-                                .kept = std::move(kept)},
+                                .kept = std::move(kept),
+                                .in_tables = database.GetLatestSequenceNumber()},
                                [&](ByteView data, const GroupPlace& place) -> Result<KeptList> {
                                  is_changed = true;
                                  rocksdb::WriteBatch batch;
@@ -54,6 +55,7 @@ Result<std::unique_ptr<Journal>> open_journal(rocksdb::DB& database, std::uint64
   if (!journal || !is_changed) return journal;
   const auto flushed = database.Flush(rocksdb::FlushOptions());
   if (!flushed.ok()) return std::unexpected(to_error(flushed, "writing what the journal had"));
+  (*journal)->note_flushed(database.GetLatestSequenceNumber());
   if (Status ended = (*journal)->end_replay(); !ended) return std::unexpected(ended.error());
   return journal;
 }

@@ -12,7 +12,7 @@
 namespace {
 
 using grey::damage::FileKind;
-using grey::damage::Flip;
+using grey::damage::Harm;
 using grey::damage::Judged;
 using grey::damage::Verdict;
 
@@ -23,13 +23,13 @@ struct Tally {
   int wrong = 0;
   int whole_lost = 0;
 
-  void add(const Flip& flip, const Judged& judged) {
+  void add(const Harm& harm, const Judged& judged) {
     ++positions;
-    ++counts[{flip.kind, judged.verdict}];
+    ++counts[{harm.kind, judged.verdict}];
     whole_lost += judged.was_whole_lost;
     if (judged.verdict != Verdict::wrong) return;
     ++wrong;
-    std::fprintf(stderr, "wrong: %s: %s\n", flip.to_string().c_str(), judged.why.c_str());
+    std::fprintf(stderr, "wrong: %s: %s\n", harm.to_string().c_str(), judged.why.c_str());
   }
 };
 
@@ -89,9 +89,9 @@ int main(int argc, char** argv) {
   Tally tally;
   const grey::MonotonicTime began = clock.now();
   while (tally.positions < positions) {
-    const Flip flip = rig.draw(random);
-    if (flip.file.find(only) == std::string::npos) continue;
-    tally.add(flip, rig.judge(flip));
+    const Harm harm = rig.draw(random);
+    if (harm.file.find(only) == std::string::npos) continue;
+    tally.add(harm, rig.judge(harm));
   }
   const double seconds = std::chrono::duration<double>(clock.now() - began).count();
   json ? print_json(tally, seed, seconds) : print_text(tally, seconds);

@@ -18,14 +18,23 @@ TEST(Damage, AFlippedBitIsFoundOrHarmlessAndNothingWrongIsServed) {
   int found = 0;
   int taken_out = 0;  // single tables, with the ranges that they were of
   for (int position = 0; position < 150; ++position) {
-    const Flip flip = rig.draw(random);
-    const Judged judged = rig.judge(flip);
-    EXPECT_NE(judged.verdict, Verdict::wrong) << flip.to_string() << ": " << judged.why;
+    const Harm harm = rig.draw(random);
+    const Judged judged = rig.judge(harm);
+    EXPECT_NE(judged.verdict, Verdict::wrong) << harm.to_string() << ": " << judged.why;
     found += judged.verdict != Verdict::harmless;
     taken_out += judged.verdict != Verdict::harmless && !judged.was_whole_lost;
   }
   EXPECT_GT(found, 50);
   EXPECT_GT(taken_out, 0);
+}
+
+TEST(Damage, AFileThatIsGoneOrCutShortIsMissedOrHarmlessAndNothingWrongIsServed) {
+  const storage::TemporaryDirectory directory;
+  Rig rig(directory.path());
+  for (const Harm& harm : rig.losses()) {
+    const Judged judged = rig.judge(harm);
+    EXPECT_NE(judged.verdict, Verdict::wrong) << harm.to_string() << ": " << judged.why;
+  }
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ FileKind kind_of(const std::string& name) {
   const std::string file = fs::path(name).filename();
   if (file.ends_with(".sst")) return FileKind::table;
   if (file.ends_with(".value")) return FileKind::value;
-  if (file.ends_with(".journal")) return FileKind::log;
+  if (file.ends_with(".journal") || file.ends_with(".kept")) return FileKind::log;
   if (file.starts_with("MANIFEST-")) return FileKind::manifest;
   if (file == "CURRENT") return FileKind::current;
   if (file.starts_with("OPTIONS-")) return FileKind::options;
@@ -29,7 +29,9 @@ Judged wrong(std::string why) { return {Verdict::wrong, std::move(why)}; }
 
 }  // namespace
 
-std::string Flip::to_string() const {
+std::string Harm::to_string() const {
+  if (how == How::removed) return file + " removed";
+  if (how == How::cut_short) return file + " cut to " + std::to_string(byte) + " bytes";
   return file + " byte " + std::to_string(byte) + " bit " + std::to_string(bit);
 }
 
@@ -90,9 +92,9 @@ void Rig::list_files() {
   }
 }
 
-Flip Rig::draw(Random& random) const {
+Harm Rig::draw(Random& random) const {
   const auto in = [&random](FileKind kind, const File& file, std::uint64_t byte) {
-    return Flip{file.name, kind, byte, static_cast<int>(random.below(8))};
+    return Harm{file.name, kind, byte, static_cast<int>(random.below(8))};
   };
   if (random.chance(0.5)) {
     std::uint64_t byte = random.below(bytes_);
@@ -117,13 +119,36 @@ Flip Rig::draw(Random& random) const {
   }
 }
 
-void Rig::damage(const Flip& flip) const {
+std::vector<Harm> Rig::losses() const {
+  constexpr std::uint64_t block_bytes = 4096;
+  std::vector<Harm> all;
+  for (const auto& files : files_) {
+    for (const File& file : files) {
+      const FileKind kind = kind_of(file.name);
+      all.push_back({.file = file.name, .kind = kind, .how = Harm::How::removed});
+      for (const std::uint64_t left :
+           {std::uint64_t{0}, block_bytes, file.bytes / 2, file.bytes - 1}) {
+        if (left >= file.bytes) continue;
+        all.push_back({.file = file.name, .kind = kind, .byte = left, .how = Harm::How::cut_short});
+      }
+    }
+  }
+  return all;
+}
+
+void Rig::damage(const Harm& harm) const {
   fs::remove_all(copy_);
   fs::copy(origin_, copy_, fs::copy_options::recursive);
-  std::fstream file(copy_ + "/" + flip.file, std::ios::in | std::ios::out | std::ios::binary);
-  file.seekg(static_cast<std::streamoff>(flip.byte));
-  const int byte = file.get() ^ (1 << flip.bit);
-  file.seekp(static_cast<std::streamoff>(flip.byte));
+  const std::string path = copy_ + "/" + harm.file;
+  if (harm.how == Harm::How::cut_short) return fs::resize_file(path, harm.byte);
+  if (harm.how == Harm::How::removed) {
+    GREY_CHECK(fs::remove(path));
+    return;
+  }
+  std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
+  file.seekg(static_cast<std::streamoff>(harm.byte));
+  const int byte = file.get() ^ (1 << harm.bit);
+  file.seekp(static_cast<std::streamoff>(harm.byte));
   file.put(static_cast<char>(byte));
   GREY_CHECK(file.good());
 }
@@ -143,16 +168,20 @@ std::string Rig::heal(Life& life) {
   return "";
 }
 
-Judged Rig::judge(const Flip& flip) {
-  damage(flip);
-  return live_on(flip);
+Judged Rig::judge(const Harm& harm) {
+  damage(harm);
+  return live_on(harm);
 }
 
-Judged Rig::live_on(const Flip& flip) {
+Judged Rig::live_on(const Harm& harm) {
   std::string trouble;
   Verdict verdict = Verdict::found_by_check;
   {
     Life life(*this, "");
+    const bool is_unmade = harm.how == Harm::How::removed &&
+                           (harm.file == "identity" || harm.kind == FileKind::current);
+    if (is_unmade && life.failure.starts_with("storage_uninitialised"))
+      return {Verdict::left_to_operator};
     if (!life.failure.empty()) return wrong("it does not start: " + life.failure);
     if (life.was_mended) {
       const std::string not_healed = heal(life);
@@ -179,8 +208,8 @@ Judged Rig::live_on(const Flip& flip) {
       if (answers.refused > 0) verdict = Verdict::found_by_read;
     }
     // A large value's file holds one record: its seal tells, and it comes back while the node
-    // serves.
-    if (flip.kind == FileKind::value && life.trouble().empty() &&
+    // serves. So do values that stay in the journal.
+    if ((harm.kind == FileKind::value || harm.kind == FileKind::log) && life.trouble().empty() &&
         verdict == Verdict::found_by_read) {
       const std::string not_healed = heal(life);
       return not_healed.empty() ? Judged{verdict} : wrong(not_healed);
@@ -191,9 +220,9 @@ Judged Rig::live_on(const Flip& flip) {
     if (verdict == Verdict::found_by_read) return wrong("reads failed, and no file is damaged");
     // All is right, and no table may be otherwise than it was. One that was merged into others is
     // gone: merging checks all records, and reads neither the filter nor the notes on the table.
-    const bool is_there = fs::exists(copy_ + "/" + flip.file);
+    const bool is_there = fs::exists(copy_ + "/" + harm.file);
     const bool must_be_found =
-        is_there && (flip.kind == FileKind::table || flip.kind == FileKind::current);
+        is_there && (harm.kind == FileKind::table || harm.kind == FileKind::current);
     return must_be_found ? wrong("not found") : Judged{};
   }
   Life next(*this, trouble);
@@ -201,7 +230,7 @@ Judged Rig::live_on(const Flip& flip) {
   const std::string not_healed = heal(next);
   if (!not_healed.empty()) return wrong(not_healed);
   // A damaged table that was merged into others before the end needs no mending: see above.
-  const bool is_there = fs::exists(copy_ + "/" + flip.file);
+  const bool is_there = fs::exists(copy_ + "/" + harm.file);
   if (!next.was_mended && is_there) return wrong("nothing was mended after: " + trouble);
   return {verdict, "", next.was_whole_lost};
 }

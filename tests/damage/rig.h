@@ -1,5 +1,5 @@
-// Flips one bit in a copy of node 2's data directory, starts the node as greyd does, asks it for
-// everything, and has its files checked. The flip has to be harmless or found; nothing wrong may be
+// Harms one file in a copy of node 2's data directory, starts the node as greyd does, asks it for
+// everything, and has its files checked. That has to be harmless or found; nothing wrong may be
 // said in either case; and what is found is healed: in the end the node says what is right again.
 #pragma once
 #include <array>
@@ -31,16 +31,19 @@ enum class Verdict : std::uint8_t {
   found_at_start,
   found_by_read,
   found_by_check,
+  left_to_operator,  // without the file it is no node's directory: it says so, and does not start
   wrong
 };
-inline constexpr std::array<std::string_view, 5> verdict_names = {
-    "harmless", "found_at_start", "found_by_read", "found_by_check", "wrong"};
+inline constexpr std::array<std::string_view, 6> verdict_names = {
+    "harmless", "found_at_start", "found_by_read", "found_by_check", "left_to_operator", "wrong"};
 
-struct Flip {
+struct Harm {
+  enum class How : std::uint8_t { bit_flipped, cut_short, removed };
   std::string file;  // below the data directory
   FileKind kind = FileKind::other;
-  std::uint64_t byte = 0;
+  std::uint64_t byte = 0;  // that has the bit, or the first that is cut off
   int bit = 0;
+  How how = How::bit_flipped;
   std::string to_string() const;
 };
 
@@ -56,8 +59,10 @@ class Rig {
   explicit Rig(const std::string& directory);
 
   /// Half of all flips are spread over all bytes, half over kinds of files.
-  Flip draw(Random& random) const;
-  Judged judge(const Flip& flip);
+  Harm draw(Random& random) const;
+  /// Each file removed, emptied, and cut short in a few places.
+  std::vector<Harm> losses() const;
+  Judged judge(const Harm& harm);
   /// How many files of a kind there are.
   std::size_t count_of(FileKind kind) const {
     return files_[static_cast<std::size_t>(kind)].size();
@@ -71,8 +76,8 @@ class Rig {
   struct Life;  // of node 2's process
 
   void list_files();
-  void damage(const Flip& flip) const;
-  Judged live_on(const Flip& flip);
+  void damage(const Harm& harm) const;
+  Judged live_on(const Harm& harm);
   std::string heal(Life& life);
 
   const std::string origin_;

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "cluster/listing/scan_messages.h"
+#include "storage/rocksdb/kept_values.h"
 
 namespace grey::damage {
 namespace {
@@ -50,7 +51,9 @@ storage::RocksDbOptions small_options() {
 void SampleData::write(Trio& trio, int first, int last, Random& random) {
   for (int i = first; i < last; ++i) {
     const bool is_large = i % 32 == 5;
+    const bool stays_in_journal = i % 64 == 26;
     Bytes value(is_large ? large_value_bytes + 100 : random.between(10, 900), '\0');
+    if (stays_in_journal) value.resize(storage::kept_value_bytes_min);
     for (char& c : value) c = static_cast<char>(random.next());
     GREY_CHECK(trio.run(OperationKind::put, key_of(i), value).error == ErrorCode::ok);
     if (i % 10 == 3) {

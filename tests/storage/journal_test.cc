@@ -83,6 +83,52 @@ TEST_F(JournalTest, AMissingFileIsNoticed) {
   EXPECT_EQ(opened.error().code, ErrorCode::storage_corrupt) << opened.error().message();
 }
 
+class JournalEnd : public JournalTest {
+ protected:
+  /// Into more than one file; returns the newest.
+  std::string write_and_close() {
+    EXPECT_TRUE(open());
+    for (std::uint64_t i = 1; i <= 6; ++i) {
+      EXPECT_TRUE(journal_->write("x"));
+      journal_->note_applied(i);
+    }
+    return std::exchange(journal_, nullptr)->path();
+  }
+  ErrorCode opening() {
+    const Status opened = open();
+    return opened ? ErrorCode::ok : opened.error().code;
+  }
+  const std::string mark_ = directory_ / "journal.mark";
+};
+
+TEST_F(JournalEnd, TheNewestFileIsMissed) {
+  std::filesystem::remove(write_and_close());
+  EXPECT_EQ(opening(), ErrorCode::storage_corrupt);
+  for (int i = 1; i < 9; ++i)
+    std::filesystem::remove(directory_ / (std::to_string(i) + ".journal"));
+  EXPECT_EQ(opening(), ErrorCode::storage_corrupt) << "and all of them";
+}
+
+TEST_F(JournalEnd, ItIsMissedIfItWasCutOffBetweenTwoGroups) {
+  std::filesystem::resize_file(write_and_close(), journal_block_bytes);
+  EXPECT_EQ(opening(), ErrorCode::storage_corrupt);
+}
+
+TEST_F(JournalEnd, AJournalWithoutAMarkIsReadAndGetsOne) {
+  write_and_close();
+  ASSERT_TRUE(std::filesystem::remove(mark_));
+  ASSERT_TRUE(open());
+  EXPECT_EQ(replayed_.size(), 6u);
+  std::filesystem::remove(std::exchange(journal_, nullptr)->path());
+  EXPECT_EQ(opening(), ErrorCode::storage_corrupt);
+}
+
+TEST_F(JournalEnd, AMarkThatAnEarlierBuildHasLeftBehindIsNoDamage) {
+  write_and_close();
+  ASSERT_TRUE(JournalMarkFile(*disk_, directory_ / "").write({.file = 99, .first_group = 2}));
+  EXPECT_EQ(opening(), ErrorCode::ok);
+}
+
 TEST_F(JournalTest, AGroupMayBeLargerThanAFile) {
   ASSERT_TRUE(open());
   const Bytes large(100'000, 'L');

@@ -123,10 +123,30 @@ TEST_F(RocksDbDamage, ALogWithADamagedLengthDoesNotOpen) {
   EXPECT_EQ(reopening(), ErrorCode::storage_corrupt);
 }
 
+// To RocksDB that looks like a crash before the newest table was complete.
+TEST_F(RocksDbDamage, AManifestThatHasLostItsLastTableDoesNotOpen) {
+  ASSERT_EQ(commit(1), ErrorCode::ok);
+  ASSERT_EQ(reopening(), ErrorCode::ok);  // now a table has it, and the journal does not
+  engine_.reset();
+  const Bytes current = read_file(path_ + "/CURRENT");
+  const std::string manifest = path_ + "/" + current.substr(0, current.size() - 1);
+  const Bytes whole = read_file(manifest);
+  const std::size_t in_last_table = whole.rfind("n1");
+  ASSERT_NE(in_last_table, whole.npos);
+  write_file(manifest, whole.substr(0, in_last_table));
+  EXPECT_EQ(reopening(), ErrorCode::storage_corrupt);
+  const auto looked_at = find_damaged_table(path_, options_, "");
+  ASSERT_FALSE(looked_at);
+  EXPECT_NE(looked_at.error().detail.find("lacks tables"), Bytes::npos) << looked_at.error().detail;
+}
+
 TEST_F(RocksDbDamage, WhatANewerRocksDbHasWrittenIsNoDamage) {
   commit(1);
   engine_.reset();
-  const std::string options = newest_file("");  // of all names, OPTIONS-… is the last
+  std::string options;
+  for (const std::string& file : files("")) {
+    if (file.find("/OPTIONS-") != file.npos) options = std::max(options, file);
+  }
   ASSERT_THAT(options, HasSubstr("OPTIONS-"));
   Bytes text = read_file(options);
   const std::size_t at = text.find("rocksdb_version=") + 16;
