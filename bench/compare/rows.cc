@@ -128,9 +128,10 @@ void add_long_rows(std::vector<RowPlan>& rows) {
   rows.push_back({"shards",
                   "CPU of a put with two event loops a node",
                   puts,
-                  {"grey-library", "grey-2-shards"},
+                  {"grey-library", "grey-2-shards", "skeleton", "two-skeletons"},
                   {{servers_cpu_us, "grey-2-shards", "grey-library", at_most, 1.1}},
                   true});
+  rows.back().limits = {{servers_cpu_us, "two-skeletons", "skeleton", at_most, 1.1}};
   rows.push_back({"keys",
                   "put with ten million keys (takes 10 GB of disk)",
                   puts,

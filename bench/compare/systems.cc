@@ -80,6 +80,9 @@ const std::vector<SystemKind>& system_kinds() {
        "no "
        "checksums, no protocol.",
        make_skeleton_with_rocksdb},
+      {"two-skeletons", "two skeleton quorums",
+       "Each with half of the clients, as two shards. Unlike Grey's they share no log.",
+       make_two_skeletons},
       {"mesh-3", "skeleton mesh of 3",
        "Bare processes that each have clients and a log. A request goes to its process's log and "
        "to "

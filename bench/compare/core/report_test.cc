@@ -69,6 +69,20 @@ TEST(Verdict, SaysWhetherRoundsDisagree) {
   EXPECT_EQ(verdict_for(5.5), "missed");
 }
 
+TEST(Limits, AreToldBesideTheTargetsAndAreNone) {
+  Report report;
+  report.rows = {two_systems()};
+  EXPECT_EQ(to_markdown(report).find("of the limit"), std::string::npos);
+  report.rows[0].limits = {{measure::per_second, "etcd", "grey", Bound::at_least, 0.5}};
+  EXPECT_NE(
+      to_markdown(report).find("| the etcd | throughput ≥ 0.5x the grey | 0.25 (0.20–0.33) |"),
+      std::string::npos);
+  EXPECT_NE(to_page(report).find("0.25 (0.20–0.33)"), std::string::npos);
+  const auto row = nlohmann::json::parse(to_json(report))["rows"][0];
+  EXPECT_EQ(row["limits"][0]["found"]["median"], 0.25);
+  EXPECT_EQ(row["targets"].size(), 4u);
+}
+
 TEST(Ratios, LeaveOutRoundsThatOneMissed) {
   Row row = two_systems();
   row.contestants[1].rounds[0].measures.clear();

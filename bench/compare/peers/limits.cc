@@ -155,34 +155,37 @@ enum class Keeps { nothing, log, database };
 
 class Skeleton final : public System {
  public:
-  Skeleton(const Programs& programs, Keeps keeps)
+  Skeleton(const Programs& programs, Keeps keeps, std::size_t quorums = 1)
       : program_(programs.folder +
                  (keeps == Keeps::database ? "/compare_rocksdb_server" : "/compare_bare_server")),
-        keeps_(keeps) {}
+        keeps_(keeps),
+        quorums_(quorums) {}
   Status start(const std::string& directory) override {
-    const auto ports = processes_.reserve_ports(3);
+    const auto ports = processes_.reserve_ports(3 * quorums_);
     if (!ports) return std::unexpected(ports.error());
     const auto name = [&](std::size_t i) { return std::to_string((*ports)[i]); };
-    for (const std::size_t i : {1u, 2u, 0u}) {
-      std::vector<std::string> arguments = {program_, i == 0 ? "lead" : "follow", name(i)};
-      if (i == 0) arguments.insert(arguments.end(), {name(1), name(2)});
+    for (std::size_t i = 0; i < ports->size(); ++i) {
+      const bool leads = i % 3 == 2;  // when its followers are there
+      std::vector<std::string> arguments = {program_, leads ? "lead" : "follow", name(i)};
+      if (leads) arguments.insert(arguments.end(), {name(i - 2), name(i - 1)});
       if (keeps_ != Keeps::nothing) arguments.push_back(directory + "/" + name(i));
       if (Status up = processes_.start(arguments, directory + "/log"); !up) return up;
       if (Status up = processes_.wait_for((*ports)[i]); !up) return up;
+      if (leads) leaders_.push_back((*ports)[i]);
     }
-    port_ = ports->front();
     return {};
   }
   std::vector<pid_t> processes() const override { return processes_.ids(); }
   Status drive(const Shape& shape, Meter& meter) override {
     Records records(shape, keeps_ == Keeps::database);
-    return run_stream_load({port_}, shape, records, meter);
+    return run_stream_load(leaders_, shape, records, meter);
   }
 
  private:
   const std::string program_;
   const Keeps keeps_;
-  std::uint16_t port_ = 0;
+  const std::size_t quorums_;
+  std::vector<std::uint16_t> leaders_;
   Processes processes_;
 };
 
@@ -235,6 +238,9 @@ std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs) {
 }
 std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs) {
   return std::make_unique<Skeleton>(programs, Keeps::database);
+}
+std::unique_ptr<System> make_two_skeletons(const Programs& programs) {
+  return std::make_unique<Skeleton>(programs, Keeps::log, 2);
 }
 std::unique_ptr<System> make_mesh_of(const Programs& programs, std::size_t members) {
   return std::make_unique<Mesh>(programs, members);
