@@ -140,6 +140,24 @@ TEST_F(RocksDbDamage, AManifestThatHasLostItsLastTableDoesNotOpen) {
   EXPECT_NE(looked_at.error().detail.find("lacks tables"), Bytes::npos) << looked_at.error().detail;
 }
 
+// A false alarm would come on all replicas at once.
+TEST_F(RocksDbDamage, TablesThatWereMergedIntoNothingAreNotMissed) {
+  change("k", "v");
+  change("k", std::nullopt);
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  engine_.reset();
+  {
+    rocksdb::DB* raw = nullptr;
+    ASSERT_TRUE(rocksdb::DB::Open(rocksdb::Options(), path_, &raw).ok());
+    const std::unique_ptr<rocksdb::DB> database(raw);
+    rocksdb::CompactRangeOptions all;
+    all.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
+    for (int i = 0; i < 2; ++i) ASSERT_TRUE(database->CompactRange(all, nullptr, nullptr).ok());
+  }
+  ASSERT_TRUE(files(".sst").empty());
+  for (int life = 0; life < 3; ++life) ASSERT_EQ(reopening(), ErrorCode::ok);
+}
+
 TEST_F(RocksDbDamage, WhatANewerRocksDbHasWrittenIsNoDamage) {
   commit(1);
   engine_.reset();
