@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <thread>
 
@@ -18,18 +19,19 @@ struct Entrant {
   std::unique_ptr<System> system;  // null once it has failed
 };
 
-/// Until what the last load left behind (flushes, compactions) is over, two seconds at most: it
-/// would be in the way of the next system.
-void settle(const std::vector<pid_t>& processes) {
+/// Until what the last load left behind (flushes, compactions) is over: it would be in the way of
+/// the next system. False if it is not after `patience`.
+bool settle(const std::vector<pid_t>& processes, Duration patience) {
   constexpr Duration step = milliseconds(100), quiet = milliseconds(10);
   ::sync();
   Duration before = processor_time(processes);
-  for (int i = 0; i < 20; ++i) {
+  for (Duration waited{}; waited < patience; waited += step) {
     std::this_thread::sleep_for(step);
     const Duration now = processor_time(processes);
-    if (now - before <= quiet) return;
+    if (now - before <= quiet) return true;
     before = now;
   }
+  return false;
 }
 
 /// That Grey has not become slower, and takes no more processor time.
@@ -89,7 +91,10 @@ class RowRun {
     const Status ready = system->start(directory);
     std::string problem = ready ? "" : ready.error().message();
     if (ready && plan_.shape.operation <= Operation::cas) problem = fill(*system);
-    if (problem.empty()) return system;
+    if (problem.empty()) {
+      let_settle(name, *system);
+      return system;
+    }
     row_.problems.push_back(name + ": " + problem);
     return nullptr;
   }
@@ -106,6 +111,13 @@ class RowRun {
     return meter.failures() > 0 ? "filling it: " + meter.first_failure() : "";
   }
 
+  // Who works on through the others' turns makes them slow, and so itself look good.
+  void let_settle(const std::string& name, const System& system) {
+    if (settle(system.processes(), std::chrono::seconds(plan_.is_long ? 60 : 2))) return;
+    const std::string problem = name + " was still at work in another's turn: ratios flatter it";
+    if (std::ranges::count(row_.problems, problem) == 0) row_.problems.push_back(problem);
+  }
+
   Sample measure(Entrant& entrant) {
     if (entrant.system == nullptr) return {};
     const std::vector<pid_t> processes = entrant.system->processes();
@@ -113,8 +125,8 @@ class RowRun {
                  .measured = plan_.is_quick ? options_.measured / 4 : options_.measured,
                  .servers = processes});
     const Status driven = entrant.system->drive(plan_.shape, meter);
-    settle(processes);
     const std::string& name = entrant.name;
+    let_settle(name, *entrant.system);
     if (!driven) {
       row_.problems.push_back(name + ": " + driven.error().message());
       entrant.system.reset();
