@@ -109,7 +109,7 @@ void add_transport_rows(std::vector<RowPlan>& rows) {
            {{per_second, "uring", "asio", at_least, 1},
             {system_calls, "uring", "asio", at_most, connections == 1 ? 0.5 : 0.1}},
            false,
-           true});
+           0.25});
     }
   }
 }
@@ -138,6 +138,15 @@ void add_long_rows(std::vector<RowPlan>& rows) {
                   {"grey", "grey-10m-keys"},
                   {{per_second, "grey-10m-keys", "grey", at_least, 0.8}},
                   true});
+  rows.back().time_factor = 15;  // or tables would be merged between the turns, and cost nothing
+  rows.push_back({"keys-limit",
+                  "put with ten million keys, skeleton with RocksDB",
+                  puts,
+                  {"skeleton-rocksdb", "skeleton-10m-keys"},
+                  {},
+                  true,
+                  15});
+  rows.back().limits = {{per_second, "skeleton-10m-keys", "skeleton-rocksdb", at_least, 0.8}};
 }
 
 }  // namespace

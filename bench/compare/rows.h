@@ -16,7 +16,7 @@ struct RowPlan {
   std::vector<std::string> systems;  // in the order in which they are told
   std::vector<Target> targets;
   bool is_long = false;             // only with --long
-  bool is_quick = false;            // steady: a quarter of the measured time will do
+  double time_factor = 1;           // of the measured time: less will do for what is steady
   std::vector<Target> limits = {};  // as Row has them
 };
 

@@ -17,6 +17,7 @@ using std::chrono::milliseconds;
 struct Entrant {
   std::string name;
   std::unique_ptr<System> system;  // null once it has failed
+  std::uint64_t operations = 0;    // of its turns so far
 };
 
 /// Until what the last load left behind (flushes, compactions) is over: it would be in the way of
@@ -121,10 +122,14 @@ class RowRun {
   Sample measure(Entrant& entrant) {
     if (entrant.system == nullptr) return {};
     const std::vector<pid_t> processes = entrant.system->processes();
-    Meter meter({.warm_up = options_.warm_up,
-                 .measured = plan_.is_quick ? options_.measured / 4 : options_.measured,
-                 .servers = processes});
-    const Status driven = entrant.system->drive(plan_.shape, meter);
+    Meter meter(
+        {.warm_up = options_.warm_up,
+         .measured = std::chrono::duration_cast<Duration>(options_.measured * plan_.time_factor),
+         .servers = processes});
+    Shape shape = plan_.shape;
+    shape.keys_visited = entrant.operations;
+    const Status driven = entrant.system->drive(shape, meter);
+    entrant.operations += meter.operations();
     const std::string& name = entrant.name;
     let_settle(name, *entrant.system);
     if (!driven) {

@@ -77,9 +77,11 @@ const std::vector<SystemKind>& system_kinds() {
       {"skeleton-rocksdb", "skeleton quorum with RocksDB",
        "The skeleton with its disk, and in each process a thread that puts keys and values into a "
        "RocksDB after they are answered, as Grey's engine does and with its settings. No ballots, "
-       "no "
-       "checksums, no protocol.",
+       "no checksums, no protocol.",
        make_skeleton_with_rocksdb},
+      {"skeleton-10m-keys", "skeleton with RocksDB, 10 M keys",
+       "The same with ten million keys. It never reads, and has no index of names.",
+       make_skeleton_10m_keys},
       {"two-skeletons", "two skeleton quorums",
        "Each with half of the clients, as two shards. Unlike Grey's they share no log.",
        make_two_skeletons},

@@ -51,6 +51,7 @@ class Meter {
 
   /// Once it is over. Failed operations are in no figure but failures().
   Sample sample() const;
+  std::uint64_t operations() const noexcept { return ended_; }  // of all phases
   std::uint64_t failures() const noexcept { return failures_; }
   const std::string& first_failure() const noexcept { return first_failure_; }
 

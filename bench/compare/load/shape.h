@@ -26,14 +26,18 @@ struct Shape {
   int depth = 1;
   std::size_t value_bytes = 100;
   std::uint64_t keys = 10'000;
+  /// In earlier turns. Who began with the same keys each time would find them in its caches.
+  std::uint64_t keys_visited = 0;
 };
 
 class KeyOrder {
  public:
-  explicit KeyOrder(std::uint64_t keys) : keys_(keys) {
+  explicit KeyOrder(const Shape& shape) : KeyOrder(shape.keys, shape.keys_visited) {}
+  KeyOrder(std::uint64_t keys, std::uint64_t visited) : keys_(keys) {
     if (keys == 0) return;
     while (std::gcd(step_, keys) != 1) ++step_;
     step_ %= keys;
+    next_ = visited % keys * step_ % keys;
   }
   /// The next key's number.
   std::uint64_t next() noexcept {
@@ -64,8 +68,8 @@ inline ShortBytes key_name(std::uint64_t number) {
 /// seen.
 class OwnKeys {
  public:
-  OwnKeys(std::uint64_t keys, std::size_t hands)
-      : hands_(hands), orders_(hands, KeyOrder(keys / hands)) {}
+  OwnKeys(const Shape& shape, std::size_t hands)
+      : hands_(hands), orders_(hands, KeyOrder(shape.keys / hands, shape.keys_visited / hands)) {}
   std::uint64_t next(std::size_t hand) noexcept { return orders_[hand].next() * hands_ + hand; }
 
  private:

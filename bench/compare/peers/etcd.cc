@@ -123,17 +123,17 @@ class Etcd final : public System {
   Status drive(const Shape& shape, Meter& meter) override {
     const Bytes value(shape.value_bytes, 'v');
     if (shape.operation == Operation::get) {
-      Getting getting{KeyOrder(shape.keys), shape.value_bytes};
+      Getting getting{KeyOrder(shape), shape.value_bytes};
       return GrpcLoad(getting, meter).run(leader_, shape);
     }
     if (shape.operation == Operation::cas) {
       const auto hands = static_cast<std::size_t>(shape.connections * shape.depth);
       revisions_.resize(shape.keys);
-      Swapping swapping{OwnKeys(shape.keys, hands), value, revisions_,
+      Swapping swapping{OwnKeys(shape, hands), value, revisions_,
                         std::vector<std::uint64_t>(hands)};
       return GrpcLoad(swapping, meter).run(leader_, shape);
     }
-    Putting putting{KeyOrder(shape.keys), value};
+    Putting putting{KeyOrder(shape), value};
     return GrpcLoad(putting, meter).run(leader_, shape);
   }
 

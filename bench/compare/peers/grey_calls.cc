@@ -22,8 +22,8 @@ class StoreCalls final : public SessionLoad {
   StoreCalls(const cluster::Ring& ring, const Shape& shape, Versions& versions, Meter& meter)
       : SessionLoad(shape, meter),
         epoch_(ring.topology().epoch),
-        keys_(shape.keys),
-        own_keys_(shape.keys, static_cast<std::size_t>(shape.connections * shape.depth)),
+        keys_(shape),
+        own_keys_(shape, static_cast<std::size_t>(shape.connections * shape.depth)),
         value_(Bytes(shape.value_bytes, 'v')),
         versions_(versions),
         hands_(static_cast<std::size_t>(shape.connections * shape.depth)) {

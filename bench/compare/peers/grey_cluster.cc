@@ -6,6 +6,7 @@
 #include "bench/compare/peers/grey.h"
 #include "bench/compare/peers/grey_calls.h"
 #include "bench/compare/peers/grey_library.h"
+#include "bench/compare/peers/many_keys.h"
 #include "bench/compare/peers/node_times.h"
 
 namespace grey::compare {
@@ -16,9 +17,8 @@ struct Form {
   std::size_t nodes = 3;    // with more there are more clients in proportion
   std::string config = {};  // YAML
   bool library = false;
-  bool frozen = false;     // the home, while under load
-  std::uint64_t keys = 0;  // instead of the shape's
-  bool spread = false;     // homes over all nodes
+  bool frozen = false;  // the home, while under load
+  bool spread = false;  // homes over all nodes
 };
 
 class GreyCluster final : public System {
@@ -41,8 +41,7 @@ class GreyCluster final : public System {
       topology_.nodes.push_back({node.id, endpoints_.back(), "", "", node.id <= preferred_homes()});
     }
     Status started = cluster_->start_all();
-    if (started) started = run_in();
-    return started && form_.keys > 0 ? fill() : started;
+    return started ? run_in() : started;
   }
 
   std::vector<pid_t> processes() const override {
@@ -53,7 +52,6 @@ class GreyCluster final : public System {
 
   Status drive(const Shape& wanted, Meter& meter) override {
     Shape shape = wanted;
-    if (form_.keys > 0) shape.keys = form_.keys;
     shape.connections = shape.connections * static_cast<int>(form_.nodes) / 3;
     const bool freezes = form_.frozen && !meter.fills();
     if (freezes) {
@@ -89,13 +87,6 @@ class GreyCluster final : public System {
     const Shape shape{
         .operation = Operation::cas, .connections = 4, .value_bytes = 3000, .keys = 100};
     Meter meter({.operations = 10'000 * form_.nodes});
-    return drive_store(topology_, shape, versions_, meter);
-  }
-
-  // More keys than it takes to fill a store of the usual size.
-  Status fill() {
-    const Shape shape{.connections = 50, .depth = 16, .keys = form_.keys};
-    Meter meter({.operations = shape.keys + 50 * 16});
     return drive_store(topology_, shape, versions_, meter);
   }
 
@@ -135,7 +126,9 @@ std::unique_ptr<System> make_grey_9_nodes(const Programs& programs) {
   return make(programs, {.nodes = 9, .spread = true});
 }
 std::unique_ptr<System> make_grey_10m_keys(const Programs& programs) {
-  return make(programs, {.keys = 10'000'000});
+  // Filled faster than tables are merged, a replica would fall behind, and be repaired in the
+  // rounds.
+  return std::make_unique<ManyKeys>(make_grey(programs), 1);
 }
 std::unique_ptr<System> make_grey_2_shards(const Programs& programs) {
   return make(programs, {.config = "cores: 2\n", .library = true});

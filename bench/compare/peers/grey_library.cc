@@ -13,7 +13,7 @@ namespace {
 class LibraryLoad {
  public:
   LibraryLoad(const std::vector<std::string>& endpoints, const Shape& shape, Meter& meter)
-      : shape_(shape), meter_(meter), keys_(shape.keys), value_(shape.value_bytes, 'v') {
+      : shape_(shape), meter_(meter), keys_(shape), value_(shape.value_bytes, 'v') {
     for (int i = 0; i < shape.connections; ++i) {
       clients_.emplace_back(context_, Options{.seeds = endpoints, .tenant = "compare"});
     }

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "bench/bare_ring.h"
 #include "bench/compare/load/stream_load.h"
+#include "bench/compare/peers/many_keys.h"
 #include "bench/compare/peers/processes.h"
 #include "bench/compare/servers/skeleton.h"
 
@@ -127,7 +128,7 @@ class BareDisk final : public System {
 /// What skeletons are asked. Keys are made only for who looks at them.
 class Records final : public Dialogue {
  public:
-  Records(const Shape& shape, bool has_keys) : has_keys_(has_keys), keys_(shape.keys) {
+  Records(const Shape& shape, bool has_keys) : has_keys_(has_keys), keys_(shape) {
     constexpr std::uint32_t small = skeleton_key_bytes;  // a key, or an acknowledgement
     const auto value = static_cast<std::uint32_t>(shape.value_bytes);
     const bool reads = shape.operation == Operation::get;
@@ -238,6 +239,9 @@ std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs) {
 }
 std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs) {
   return std::make_unique<Skeleton>(programs, Keeps::database);
+}
+std::unique_ptr<System> make_skeleton_10m_keys(const Programs& programs) {
+  return std::make_unique<ManyKeys>(make_skeleton_with_rocksdb(programs), 16);
 }
 std::unique_ptr<System> make_two_skeletons(const Programs& programs) {
   return std::make_unique<Skeleton>(programs, Keeps::log, 2);

@@ -14,6 +14,7 @@ std::unique_ptr<System> make_skeleton(const Programs& programs);
 std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs);
 /// With a disk, and a RocksDB behind each log.
 std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs);
+std::unique_ptr<System> make_skeleton_10m_keys(const Programs& programs);
 /// Two quorums with a disk, each for half of the clients.
 std::unique_ptr<System> make_two_skeletons(const Programs& programs);
 /// So many processes without a leader (servers/mesh.h), and clients in proportion to three.

@@ -35,7 +35,7 @@ void append_argument(Bytes& out, std::string_view argument) {
 class Setting final : public Dialogue {
  public:
   Setting(const Shape& shape, bool waits)
-      : keys_(shape.keys), value_(shape.value_bytes, 'v'), waits_(waits) {}
+      : keys_(shape), value_(shape.value_bytes, 'v'), waits_(waits) {}
   void ask(Bytes& out) override {
     out += "*3\r\n$3\r\nSET\r\n";
     append_argument(out, key_name(keys_.next()));
@@ -62,7 +62,7 @@ class Setting final : public Dialogue {
 
 class Getting final : public Dialogue {
  public:
-  explicit Getting(const Shape& shape) : keys_(shape.keys), value_bytes_(shape.value_bytes) {}
+  explicit Getting(const Shape& shape) : keys_(shape), value_bytes_(shape.value_bytes) {}
   void ask(Bytes& out) override {
     out += "*2\r\n$3\r\nGET\r\n";
     append_argument(out, key_name(keys_.next()));
