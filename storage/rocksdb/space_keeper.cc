@@ -4,11 +4,15 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 namespace grey::storage {
 
-bool worth_merging(std::uint64_t stored_bytes, std::uint64_t alive_bytes) noexcept {
+bool worth_merging(std::uint64_t stored_bytes, std::uint64_t alive_bytes,
+                   bool tables_rest) noexcept {
   constexpr std::uint64_t old_bytes_min = 16u << 20;
+  constexpr std::uint64_t small_bytes_max = 64u << 20;
+  if (alive_bytes > small_bytes_max && !tables_rest) return false;
   const std::uint64_t old_bytes = stored_bytes - std::min(stored_bytes, alive_bytes);
   return old_bytes >= old_bytes_min && old_bytes > alive_bytes / 100 * 15;
 }
@@ -33,6 +37,7 @@ std::uint64_t SpaceKeeper::property(const std::string& name) const {
 void SpaceKeeper::run() {
   using Properties = rocksdb::DB::Properties;
   Duration pause = interval_;
+  std::uint64_t tables_before = 0;
   while (true) {
     {
       std::unique_lock lock(mutex_);
@@ -40,10 +45,11 @@ void SpaceKeeper::run() {
       if (stopping_) return;
     }
     pause = interval_;
+    const std::uint64_t tables = property(Properties::kTotalSstFilesSize);
+    const bool tables_rest = std::exchange(tables_before, tables) == tables;
     // What is in memory is in the log, too, and stays there until it is in a table.
-    const std::uint64_t stored =
-        property(Properties::kTotalSstFilesSize) + property(Properties::kCurSizeAllMemTables);
-    if (!worth_merging(stored, property(Properties::kEstimateLiveDataSize))) continue;
+    const std::uint64_t stored = tables + property(Properties::kCurSizeAllMemTables);
+    if (!worth_merging(stored, property(Properties::kEstimateLiveDataSize), tables_rest)) continue;
     rocksdb::CompactRangeOptions options;
     options.exclusive_manual_compaction = false;
     options.allow_write_stall = false;

@@ -4,7 +4,9 @@
 // every now and then and has it merged whole once that is worth it.
 //
 // The share that large databases always keep (a tenth) is below what counts as worth it, so this is
-// for small ones, where a merge is soon over. After one it leaves out two looks.
+// for small ones, where a merge is soon over. After one it leaves out two looks. One of middle size
+// looks worth it whenever it is written, since new tables count as old versions: it is left to
+// RocksDB's own merges until its tables rest.
 #pragma once
 #include <rocksdb/db.h>
 
@@ -20,7 +22,8 @@
 namespace grey::storage {
 
 /// `stored`: tables and the log, `alive`: what would be left of them, both about.
-bool worth_merging(std::uint64_t stored_bytes, std::uint64_t alive_bytes) noexcept;
+bool worth_merging(std::uint64_t stored_bytes, std::uint64_t alive_bytes,
+                   bool tables_rest) noexcept;
 
 class SpaceKeeper {
  public:

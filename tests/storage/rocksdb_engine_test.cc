@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/random.h"
+#include "storage/rocksdb/space_keeper.h"
 #include "tests/storage/rocksdb_fixture.h"
 
 namespace grey::storage {
@@ -241,6 +242,13 @@ TEST_F(RocksDbEngineTest, AnUnusablePathIsOneClearError) {
   EXPECT_EQ(under_a_file.error().code, ErrorCode::storage_io);
   EXPECT_NE(under_a_file.error().detail.find("Not a directory"), std::string::npos)
       << under_a_file.error().message();
+}
+
+TEST(SpaceKeeper, OnlyASmallDatabaseIsMergedWholeWhileItIsWritten) {
+  EXPECT_TRUE(worth_merging(100u << 20, 10u << 20, false));
+  EXPECT_FALSE(worth_merging(900u << 20, 600u << 20, false));
+  EXPECT_TRUE(worth_merging(900u << 20, 600u << 20, true));
+  EXPECT_FALSE(worth_merging(660u << 20, 600u << 20, true));
 }
 
 // Nothing new comes that would have RocksDB merge its tables.
