@@ -79,14 +79,29 @@ class Lookup final : public rocksdb::MemTableRep {
   Cursor cursor_;
 };
 
+/// The lists of the memtable that is being written. Their entries stay while it is locked.
+struct Newest {
+  std::mutex mutex;
+  const MemtableLists* lists = nullptr;
+};
+
 class Memtable final : public rocksdb::MemTableRep {
  public:
-  Memtable(rocksdb::Allocator* memory, std::shared_ptr<MemtableLists> lists)
-      : MemTableRep(memory), lists_(std::move(lists)) {}
+  Memtable(rocksdb::Allocator* memory, char hashed_after, int bits, std::shared_ptr<Newest> newest)
+      : MemTableRep(memory), lists_(hashed_after, bits), newest_(std::move(newest)) {
+    const std::lock_guard lock(newest_->mutex);
+    newest_->lists = &lists_;
+  }
+  ~Memtable() override {
+    const std::lock_guard lock(newest_->mutex);
+    if (newest_->lists == &lists_) newest_->lists = nullptr;
+  }
 
   rocksdb::KeyHandle Allocate(std::size_t bytes, char** data) override {
-    // A quarter of each level's entries are on the next one, too.
-    const int more = std::countr_zero(random_.next()) / 2;
+    // A quarter of a level's entries are on the next one, too; from the third on an eighth, or
+    // the highest would be a long walk in a list of 100,000, as that of the names is.
+    const int zeros = std::countr_zero(random_.next());
+    const int more = zeros < 4 ? zeros / 2 : 2 + (zeros - 4) / 3;
     const int levels = std::min(1 + more, MemtableEntry::levels_max);
     char* memory = nullptr;
     MemTableRep::Allocate(MemtableEntry::overhead_bytes(levels) + bytes, &memory);
@@ -95,22 +110,23 @@ class Memtable final : public rocksdb::MemTableRep {
     return entry;
   }
   void Insert(rocksdb::KeyHandle entry) override {
-    lists_->insert(static_cast<MemtableEntry*>(entry));
+    lists_.insert(static_cast<MemtableEntry*>(entry));
   }
-  bool Contains(const char* entry) const override { return lists_->contains(entry); }
+  bool Contains(const char* entry) const override { return lists_.contains(entry); }
   void Get(const rocksdb::LookupKey& key, void* argument,
            bool (*take)(void* argument, const char* entry)) override {
-    Lookup(*lists_).Get(key, argument, take);
+    Lookup(lists_).Get(key, argument, take);
   }
-  std::size_t ApproximateMemoryUsage() override { return lists_->memory_bytes(); }
+  std::size_t ApproximateMemoryUsage() override { return lists_.memory_bytes(); }
   Iterator* GetIterator(rocksdb::Arena* arena) override {
-    if (arena == nullptr) return new Cursor(*lists_, nullptr);
+    if (arena == nullptr) return new Cursor(lists_, nullptr);
     void* const memory = ::operator new(sizeof(Cursor));
-    return new (memory) Cursor(*lists_, memory);
+    return new (memory) Cursor(lists_, memory);
   }
 
  private:
-  const std::shared_ptr<MemtableLists> lists_;
+  MemtableLists lists_;
+  const std::shared_ptr<Newest> newest_;
   Random random_{1};
 };
 
@@ -123,14 +139,11 @@ class Memtables final : public rocksdb::MemTableRepFactory {
                                           rocksdb::Allocator* memory,
                                           const rocksdb::SliceTransform* /*prefixes*/,
                                           rocksdb::Logger* /*logger*/) override {
-    auto lists = std::make_shared<MemtableLists>(hashed_after_, bits_);
-    const std::lock_guard lock(mutex_);
-    newest_ = lists;
-    return new Memtable(memory, std::move(lists));
+    return new Memtable(memory, hashed_after_, bits_, newest_);
   }
   void prefetch(const std::vector<Slice>& keys) const {
-    const std::lock_guard lock(mutex_);
-    if (newest_) newest_->prefetch(keys);
+    const std::lock_guard lock(newest_->mutex);
+    if (newest_->lists != nullptr) newest_->lists->prefetch(keys);
   }
   const char* Name() const override { return "grey.memtable"; }
 
@@ -143,8 +156,7 @@ class Memtables final : public rocksdb::MemTableRepFactory {
 
   const char hashed_after_;
   const int bits_;
-  mutable std::mutex mutex_;
-  std::shared_ptr<const MemtableLists> newest_;  // of the memtable that is being written
+  const std::shared_ptr<Newest> newest_ = std::make_shared<Newest>();
 };
 
 }  // namespace

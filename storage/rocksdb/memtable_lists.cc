@@ -18,7 +18,11 @@ constexpr std::size_t other_first_bytes = 255;
 // Shorter ones as if zeros followed: those that differ are in their order all the same.
 std::uint64_t head_of(const rocksdb::Slice& bytes) noexcept {
   std::uint64_t head = 0;
-  std::memcpy(&head, bytes.data(), std::min(bytes.size(), sizeof head));
+  if (bytes.size() >= sizeof head) {
+    std::memcpy(&head, bytes.data(), sizeof head);  // one instruction
+  } else {
+    std::memcpy(&head, bytes.data(), bytes.size());
+  }
   return std::endian::native == std::endian::little ? __builtin_bswap64(head) : head;
 }
 
@@ -98,6 +102,43 @@ void MemtableLists::prefetch(const std::vector<rocksdb::Slice>& keys) const noex
     if (first == nullptr) continue;
     __builtin_prefetch(first);
     __builtin_prefetch(reinterpret_cast<const char*>(first) + cache_line_bytes);
+  }
+  prefetch_paths(keys);
+}
+
+// Keys without a hash are in long lists, where each step tells where the next one lies. So they are
+// searched for side by side, a step of each in turn.
+void MemtableLists::prefetch_paths(const std::vector<rocksdb::Slice>& keys) const noexcept {
+  struct Search {
+    const rocksdb::Slice* key;
+    Link* at;
+    int level;
+    MemtableEntry* next;  // is being fetched
+  };
+  std::array<Search, fetched_together_max> searches;
+  std::size_t count = 0;
+  const auto go_on = [&](Search search) {
+    for (; search.level >= 0; --search.level) {
+      MemtableEntry* const next = search.at[-search.level].load(std::memory_order_acquire);
+      if (next == nullptr || next == search.next) continue;
+      __builtin_prefetch(next->links() - search.level);
+      __builtin_prefetch(next->data());
+      __builtin_prefetch(next->data() + search.key->size());
+      search.next = next;
+      searches[count++] = search;
+      return;
+    }
+  };
+  for (auto key = keys.begin(); key != keys.end() || count > 0;) {
+    for (; key != keys.end() && count < searches.size(); ++key) {
+      if (key->empty() || static_cast<std::uint8_t>((*key)[0]) == hashed_after_) continue;
+      go_on({&*key, list(list_of(head_of(*key))).start(), MemtableEntry::levels_max - 1, nullptr});
+    }
+    for (Search search : std::span(searches).first(std::exchange(count, 0))) {
+      const bool is_before = MemtableKey::of(search.next->data()).bytes().compare(*search.key) < 0;
+      if (is_before) search.at = search.next->links();
+      go_on(search);
+    }
   }
 }
 

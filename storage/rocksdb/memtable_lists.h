@@ -31,6 +31,7 @@ class MemtableKey {
 
   /// The first eight bytes, of which the order mostly follows.
   std::uint64_t head() const noexcept { return head_; }
+  const rocksdb::Slice& bytes() const noexcept { return bytes_; }
   /// The later it was written, the greater.
   std::uint64_t number() const noexcept { return number_; }
   bool is_version_of(const MemtableKey& other) const noexcept { return bytes_ == other.bytes_; }
@@ -85,7 +86,7 @@ class MemtableLists {
   MemtableLists(char hashed_after, int bits);
 
   /// Has the processor fetch what insert() will look at for these keys (without numbers): all at
-  /// once, where insert() waits for one after the other. Reads no entry: they may be gone by now.
+  /// once, where insert() waits for one after the other.
   void prefetch(const std::vector<rocksdb::Slice>& keys) const noexcept;
 
   /// For who reads all entries in their order and has come to `at`. Each entry tells where the next
@@ -115,6 +116,7 @@ class MemtableLists {
     Link* start() noexcept { return &links[MemtableEntry::levels_max - 1]; }
   };
 
+  void prefetch_paths(const std::vector<rocksdb::Slice>& keys) const noexcept;
   Link* place(List& list, const MemtableKey& key, Link** on_levels = nullptr) const noexcept;
   std::size_t list_of(std::uint64_t head) const noexcept;
   List& list(std::size_t index) const noexcept { return const_cast<List&>(lists_[index]); }
