@@ -57,6 +57,16 @@ void Profile::draw_options(Random& random) {
 }
 
 std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
+  if (kind == "busy") {
+    // One of the others, without a cache, and with few tombstones: those keep a range from it.
+    constexpr std::string_view others[] = {"hostile", "contention", "purge", "memory", "home"};
+    auto p = draw(others[random.below(std::size(others))], random);
+    p->kind = kind;
+    p->is_soon_busy = true;
+    p->cache_bytes_max = 600;
+    p->remove_share *= 0.1 * random.unit();
+    return p;
+  }
   Profile p = base_profile(random);
   p.kind = kind;
   p.draw_options(random);

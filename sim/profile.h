@@ -63,6 +63,7 @@ struct Profile {
   /// flipped bit somewhere.
   double disk_fault_share = 0;
   std::size_t cache_bytes_max = 64u << 20;
+  bool is_soon_busy = false;  // one write makes a range so (cluster/store/busy_ranges.h)
   /// Of each read and each commit: an error, a bit that is another one this time, a full device. Of
   /// each sync: it fails, and the node must end itself.
   double disk_error_chance = 0;
@@ -88,8 +89,8 @@ struct Profile {
   /// "expiry": nearly every value has a time to live; "repair": one key, repaired all the time;
   /// "purge": one or two keys, removed, purged and written again all the time; "memory": nodes lose
   /// what is on their disks, again and again; "home": homes that lose their
-  /// promises; "wide": five to nine nodes and every kind of fault.
-  /// Empty for an unknown kind.
+  /// promises; "wide": five to nine nodes and every kind of fault; "busy": replicas accept without
+  /// reading. Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

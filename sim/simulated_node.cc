@@ -74,7 +74,12 @@ void SimulatedNode::boot() {
   options.replica.epoch = ring_.topology().epoch;
   options.replica.cache_bytes_max = profile_.cache_bytes_max;
   // Where the cache holds next to nothing, some nodes write every value on the way of large ones.
-  if (profile_.cache_bytes_max < 1024 && id_ % 2 == 1) options.replica.large_value_bytes = 1;
+  if (profile_.cache_bytes_max < 1024 && id_ % 2 == 1 && !profile_.is_soon_busy) {
+    options.replica.large_value_bytes = 1;
+  }
+  if (profile_.is_soon_busy) {
+    options.replica.busy = {std::chrono::milliseconds(300), 1, std::chrono::milliseconds(500)};
+  }
   options.replica.bugs = bugs_;
   options.replica.memory_lost = memory_lost_;
   // Soon, so that repair meets writes that are under way.

@@ -117,6 +117,13 @@ void shards_share_a_node(Watcher& watcher) {
   watcher.pass(w, 1s);
 }
 
+void ranges_get_busy(Watcher& watcher) {
+  NodeWorld w;
+  start(w, watcher);
+  w.put_until_busy();
+  watcher.look(w);
+}
+
 struct PutTerms {
   std::string key;
   protocol::WriteTerms terms = {};
@@ -449,7 +456,7 @@ TEST(MetricExercises, EveryRowMoves) {
        {clients_at_work, nodes_come_and_go, an_outcome_stays_unknown, too_many_clients, disks_fail,
         a_peer_keeps_failing, the_queues_are_full, more_than_fits, a_disk_stands_still,
         clients_are_particular, clients_list, shards_share_a_node, replicas_differ,
-        keys_are_removed, everything_is_scrubbed}) {
+        keys_are_removed, everything_is_scrubbed, ranges_get_busy}) {
     scenario(watcher);
     watcher.forget();
   }

@@ -25,6 +25,7 @@ void RangeComparer::compare_sums(std::shared_ptr<const LeafTree> own, RangeToken
 
 void RangeComparer::begin(std::shared_ptr<const LeafTree> own, const LeafTree& tree,
                           RangeToken range, NodeId peer, Done done) {
+  store_.want_sums(range);
   const std::uint64_t id = next_id_++;
   running_.emplace(id,
                    Running{.range = range,

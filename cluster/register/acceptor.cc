@@ -143,6 +143,15 @@ AcceptorOutcome Acceptor::on_accept(const AcceptRequest& accept, const RangeStat
   return {reply_of(range, key, true), forgets ? AcceptorChange::none : AcceptorChange::key_record};
 }
 
+bool Acceptor::accepts_over_any(const ReplicaRequest& request, const RangeState& range,
+                                const Ballot& ceiling) const {
+  const auto* accept = std::get_if<AcceptRequest>(&request.body);
+  if (accept == nullptr || range.memory != RangeMemory::whole) return false;
+  const Ballot& b = accept->record.ballot;
+  if (request.epoch != epoch_ || b.epoch != epoch_ || !is_possible(accept->record)) return false;
+  return b >= range.promised && (b > ceiling || bugs_.has(PlantedBug::unread_accept_unchecked));
+}
+
 // Rule 5. No promise stands in the way: a majority has accepted the record before, so whoever was
 // promised something has seen it, or something newer, at another replica.
 AcceptorOutcome Acceptor::on_learn(const LearnRequest& learn, const RangeState& range,

@@ -26,6 +26,10 @@ class Acceptor {
   /// The answer to a READ of this epoch, which changes nothing; the range has its vote.
   ReplicaReply answer_read(const ReadRequest& read, const RangeState& range,
                            const KeyState& key) const;
+  /// Whether `request` is an ACCEPT that is granted, with the same answer and the same new state,
+  /// whatever state the key has, if only its promise is no higher than `ceiling`.
+  bool accepts_over_any(const ReplicaRequest& request, const RangeState& range,
+                        const Ballot& ceiling) const;
   /// Applies a request on the whole range to `range`.
   AcceptorOutcome on_range_request(const ReplicaRequest& request, RangeState& range) const;
 

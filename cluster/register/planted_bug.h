@@ -17,6 +17,7 @@ enum class PlantedBug : std::uint8_t {
   // 3: accepting
   accept_ignores_promise,
   accept_ignores_range_promise,
+  unread_accept_unchecked,
   accept_not_persisted,
   answered_before_durable,
   written_without_sync,

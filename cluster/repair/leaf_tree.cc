@@ -9,6 +9,10 @@ namespace grey::cluster {
 
 LeafTree::LeafTree(const Arc& arc, const std::vector<StoredLeaf>& stored)
     : arc_(arc), spans_(spans_of(arc)) {
+  cover(stored);
+}
+
+void LeafTree::cover(std::span<const StoredLeaf> stored) {
   for (const Span& span : spans_) adopt(span, stored);
   for (LeafList::Place at; !leaves_.is_end(at); at = leaves_.next(at)) line_up(at);
 }
@@ -74,6 +78,18 @@ std::optional<Token> LeafTree::doubt(Token token) {
   return was_stored ? std::optional(leaves_[at].first) : std::nullopt;
 }
 
+std::vector<Token> LeafTree::suspend() {
+  std::vector<Token> stored;
+  for (LeafList::Place at; !leaves_.is_end(at); at = leaves_.next(at)) {
+    if (leaves_[at].state == LeafState::counted) stored.push_back(leaves_[at].first);
+  }
+  suspended_ = recount_spoiled_ = true;
+  leaves_ = {};
+  turns_.clear();
+  cover({});
+  return stored;
+}
+
 // ---- sums -------------------------------------------------------------------------------------
 
 std::optional<StoredLeaf> LeafTree::stored_form(Token first) const {
@@ -128,7 +144,7 @@ void LeafTree::line_up(const LeafList::Place& at) {
 
 std::optional<RecordSpan> LeafTree::begin_count() {
   GREY_CHECK(recount_ == nullptr);
-  while (!turns_.empty()) {
+  while (wants_count()) {
     const LeafList::Place at = leaves_.find(turns_.front());
     turns_.pop_front();
     if (!wants_count(at)) {  // it has become smaller
@@ -195,6 +211,7 @@ void LeafTree::check_invariants() const {
       const Span span = span_of(at);
       GREY_CHECK(span.first == next && span.last <= whole.last);
       GREY_CHECK(leaves_[at].in_turn || !wants_count(at));
+      GREY_CHECK(!suspended_ || leaves_[at].state == LeafState::uncounted);
       ++leaves;
       if (span.last == whole.last) break;
       next = span.last + 1;

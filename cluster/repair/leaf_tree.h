@@ -53,6 +53,12 @@ class LeafTree {
   /// without being read): it will be counted. Returns as replace().
   std::optional<Token> doubt(Token token);
 
+  /// Gives up all sums, and counts nothing until resume(): meanwhile nobody has to know what a
+  /// change replaces. Returns the first tokens of the leaves that must go from the disk.
+  std::vector<Token> suspend();
+  void resume() noexcept { suspended_ = false; }
+  bool is_suspended() const noexcept { return suspended_; }
+
   const Leaf& leaf_at(Token token) const noexcept { return leaves_[leaves_.find(token)]; }
   /// The span of the leaf that `token` is in.
   Span leaf_span(Token token) const noexcept { return span_of(leaves_.find(token)); }
@@ -66,7 +72,9 @@ class LeafTree {
   // ---- counting -----------------------------------------------------------------------------
   // One leaf at a time: begin_count(), then a page for each span that is asked for.
 
-  bool wants_count() const noexcept { return recount_ == nullptr && !turns_.empty(); }
+  bool wants_count() const noexcept {
+    return !suspended_ && recount_ == nullptr && !turns_.empty();
+  }
   /// The records to read first, as soon as all changes so far are where they are read from. None if
   /// there is nothing to count. Every change from now on has to come to replace().
   std::optional<RecordSpan> begin_count();
@@ -85,6 +93,7 @@ class LeafTree {
  private:
   LeafTree(LeafList leaves, const Arc& arc)
       : arc_(arc), leaves_(std::move(leaves)), spans_(spans_of(arc)) {}
+  void cover(std::span<const StoredLeaf> stored);
   void adopt(const Span& span, std::span<const StoredLeaf> stored);
   Span span_of(const LeafList::Place& at) const noexcept;
   bool wants_count(const LeafList::Place& at) const noexcept;
@@ -94,7 +103,8 @@ class LeafTree {
   const Arc arc_;
   LeafList leaves_;
   std::unique_ptr<Recount> recount_;  // the one under way
-  std::deque<Token> turns_;           // first tokens of leaves that are to be counted
+  bool suspended_ = false;
+  std::deque<Token> turns_;  // first tokens of leaves that are to be counted
   const std::vector<Span> spans_;
   bool recount_spoiled_ = false;  // what it has read is worth nothing
   std::uint64_t wrong_sums_ = 0;

@@ -35,6 +35,7 @@ void ComparisonAnswers::answer_at_rest(Bytes body, Done done) {
 }
 
 void ComparisonAnswers::answer(const TreeRequest& request, Done done) {
+  replica_.want_sums(request.range);
   replica_.when_at_rest(
       [this, alive = std::weak_ptr(alive_), request, done = std::move(done)]() mutable {
         if (alive.expired()) return;

@@ -113,7 +113,7 @@ std::set<RangeToken> LeafKeeper::ranges_changed_lately() const {
   for (const auto& [first, leaf] : restless_) changed.insert(leaf.tree);
   std::set<RangeToken> ranges;
   for (const auto& [range, tree] : trees_) {
-    if (changed.contains(&tree)) ranges.insert(range);
+    if (changed.contains(&tree) || tree.is_suspended()) ranges.insert(range);
   }
   return ranges;
 }
@@ -146,6 +146,16 @@ void LeafKeeper::doubt_all(RangeToken range) {
     }
   }
   if (!touched_.empty()) batches_.end_soon();
+}
+
+void LeafKeeper::suspend(RangeToken range) {
+  LeafTree& tree = *find(range);
+  for (const Token first : tree.suspend()) touch(tree, first);
+}
+
+void LeafKeeper::resume(RangeToken range) {
+  find(range)->resume();
+  count_soon();
 }
 
 // Until it is over the leaf stays off the disk: a crash may leave the old record or the new one. A

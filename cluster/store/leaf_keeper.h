@@ -62,9 +62,13 @@ class LeafKeeper {
   void doubt(RangeToken range, Token token);
   /// All leaves of the range may be wrong.
   void doubt_all(RangeToken range);
+  /// The leaves of a range that is held go from the disk with the open batch; until resume() it has
+  /// no sums, and any `before` will do.
+  void suspend(RangeToken range);
+  void resume(RangeToken range);
 
   /// Before an orderly end: all leaves go back to the disk with the next batch, so that the next
-  /// start has none to count. Does nothing if they are there.
+  /// start has none to count but suspended ones. Does nothing if they are there.
   void put_back_all();
 
   /// Adds what becomes of leaves on disk.

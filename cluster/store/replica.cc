@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 #include "cluster/register/record_codec.h"
 #include "cluster/store/stored_record.h"
 #include "storage/record_frame.h"
@@ -19,6 +20,15 @@ Bytes seal(ByteView key, Bytes payload, std::uint16_t version) {
   return payload;
 }
 
+// Nothing is further from the processor's cache. The last one was fetched the time before.
+template <typename Entry>
+[[gnu::always_inline]] inline void prefetch_next_to_go(const std::list<Entry>& entries) {
+  if (entries.size() < 2) return;
+  const ByteView value = entries.back().state.accepted.value.view();
+  __builtin_prefetch(value.data() + value.size());  // the count of its owners, mostly
+  prefetch(*std::prev(entries.end(), 2));
+}
+
 }  // namespace
 
 Replica::Replica(const ReplicaOptions& options, Shard shard, transport::Executor& executor,
@@ -32,6 +42,12 @@ Replica::Replica(const ReplicaOptions& options, Shard shard, transport::Executor
       leaves_(options.ranges,
               {[this](Task task) { when_settled(std::move(task)); }, [this] { flush_soon(); }},
               executor, engine),
+      busy_(
+          options.ranges, options.busy,
+          [this](RangeToken range, const BallotCeiling& stored) {
+            range_states_[range].keys.note_all_of(stored);
+          },
+          leaves_, executor, engine),
       tombstones_(
           options.ranges,
           [this](RangeToken range, const KeyName& key, ReplyCallback&& reply) {
@@ -74,7 +90,7 @@ void Replica::handle(const ReplicaRequest& request, ReplyCallback&& reply) {
   if (is_of_range(request)) {
     return serve_range(request, std::move(reply));
   }
-  Entry& entry = entry_of(request.key);
+  Entry& entry = entry_for(request);
   if (entry.calls_open > 0) return keep_waiting(entry, request, std::move(reply));
   serve(entry, request, std::move(reply));
 }
@@ -146,7 +162,7 @@ void Replica::store(Entry& entry, const ReplicaRequest& request, ReplyCallback&&
   const bool existed = entry.state.accepted.kind != RecordKind::absent;
   const std::size_t size_before = size_of(entry);
   AcceptorOutcome outcome = acceptor_.on_key_request(request, range, entry.state);
-  range.key_promise = std::max(range.key_promise, entry.state.promised);
+  range.keys.note(entry.key.token, entry.state.promised, range.promised);
   switch (outcome.change) {
     case AcceptorChange::none:
       if (std::holds_alternative<DropRequest>(request.body) &&
@@ -160,6 +176,10 @@ void Replica::store(Entry& entry, const ReplicaRequest& request, ReplyCallback&&
       break;
     case AcceptorChange::key_record:
       entry.value_left_out = false;
+      if (const auto weight = scan_weight_of(entry.state.accepted.value.size());
+          weight > 1 || !existed) {
+        busy_.note_growth(request.range, weight);
+      }
       if (is_large(entry.state.accepted.value.size())) {
         cached_bytes_ += size_of(entry) - size_before;
         return write_large_record(entry, !existed, request.range, std::move(outcome.reply),
@@ -185,7 +205,7 @@ void Replica::serve_range(const ReplicaRequest& request, ReplyCallback&& reply) 
   const Ballot floor = range.purge_floor;
   AcceptorOutcome outcome = acceptor_.on_range_request(request, range);
   if (outcome.change == AcceptorChange::range) write_range(request.range, range);
-  outcome.reply.key_promise = range.key_promise;
+  outcome.reply.key_promise = range.keys.of_all();
   if (range.purge_floor > floor) tombstones_.clear_soon(request.range);
   gate(range.changed_in, std::move(outcome.reply), std::move(reply));
 }
@@ -318,19 +338,24 @@ void Replica::fail_with(Error error) {
 
 // ---- memory -----------------------------------------------------------------------------------
 
-Replica::Entry& Replica::entry_of(const KeyName& key) {
+Replica::Entry& Replica::entry_for(const ReplicaRequest& request) {
+  const KeyName& key = request.key;
   if (Entry* const known = entries_.find(key.packed)) {
     ++counters_.cache_hits;
     touch(*known);
     return *known;
   }
-  ++counters_.cache_misses;
   Entry& entry = young_.emplace_front();
   entry.key = key;
   entry.place = young_.begin();
   entries_.insert(entry);
   cached_bytes_ += size_of(entry);
-  load(entry);
+  if (may_stay_unread(request)) {
+    ++counters_.unread_accepts;
+  } else {
+    ++counters_.cache_misses;
+    load(entry);
+  }
   return entry;
 }
 
@@ -374,6 +399,7 @@ void Replica::evict() {
     if (oldest == young_.begin() || old_bytes_ > max / 2) {
       if (old_.empty()) return;
       drop(old_.back());
+      prefetch_next_to_go(old_);
       continue;
     }
     Entry& entry = *std::prev(oldest);
@@ -383,6 +409,7 @@ void Replica::evict() {
       young_.splice(young_.begin(), young_, entry.place);
     } else {
       retire(entry);
+      prefetch_next_to_go(young_);
     }
   }
 }

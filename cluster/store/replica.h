@@ -21,6 +21,7 @@
 #include "cluster/register/range_map.h"
 #include "cluster/ring/ring.h"
 #include "cluster/ring/shard.h"
+#include "cluster/store/busy_ranges.h"
 #include "cluster/store/gated_answers.h"
 #include "cluster/store/known_lives.h"
 #include "cluster/store/leaf_keeper.h"
@@ -57,6 +58,7 @@ struct ReplicaOptions {
   bool memory_lost = false;
   /// The same for ranges with any of these tokens only: files with some of their records are gone.
   std::vector<Span> tokens_lost = {};
+  BusyRangeOptions busy = {};
   [[no_unique_address]] PlantedBugs bugs;
 };
 
@@ -65,11 +67,12 @@ struct ReplicaCounters {
   std::uint64_t restored = 0;  // keys, of its own recovery
   std::uint64_t cache_hits = 0;
   std::uint64_t cache_misses = 0;
-  std::uint64_t commits = 0;                      // batches handed to the engine
-  std::uint64_t changes = 0;                      // register changes in them
-  std::uint64_t large_values = 0;                 // written beside them
-  std::uint64_t faulty_records = 0;               // reads that failed a checksum
-  std::uint64_t overloaded = 0;                   // requests refused, to bound what waits
+  std::uint64_t unread_accepts = 0;  // neither of the two: the key's state was not needed
+  std::uint64_t commits = 0;         // batches handed to the engine
+  std::uint64_t changes = 0;         // register changes in them
+  std::uint64_t large_values = 0;    // written beside them
+  std::uint64_t faulty_records = 0;  // reads that failed a checksum
+  std::uint64_t overloaded = 0;      // requests refused, to bound what waits
   metrics::LatencyHistogram commit_latency = {};  // of batches, until they are durable
 };
 
@@ -123,6 +126,9 @@ class Replica {
   std::uint64_t epoch() const noexcept { return options_.epoch; }
   const LeafKeeper& leaves() const noexcept { return leaves_; }
   void doubt(RangeToken range, std::uint64_t token) { leaves_.doubt(range, token); }
+  /// To be called by whoever compares the range, each time: a busy one has no sums until then.
+  void want_sums(RangeToken range) { busy_.interrupt(range); }
+  std::size_t busy_ranges() const noexcept { return busy_.count(); }
 
   const TombstoneKeeper& tombstones() const noexcept { return tombstones_; }
   /// The key's record is a tombstone without an entry of its own: an older program has written it,
@@ -160,7 +166,7 @@ class Replica {
 
   struct HeldRange : RangeState {
     BatchNumber changed_in = 0;  // the last batch that carries a change of the state
-    Ballot key_promise = {};     // the highest of a key since the start
+    BallotCeiling keys = {};     // of those that were met since the start; of all if it is busy
   };
   /// All range states known, in order of their tokens.
   const RangeMap<HeldRange>& ranges() const noexcept { return range_states_; }
@@ -197,7 +203,8 @@ class Replica {
     std::list<Entry>::iterator place;
   };
 
-  Entry& entry_of(const KeyName& key);
+  Entry& entry_for(const ReplicaRequest& request);
+  bool may_stay_unread(const ReplicaRequest& request);
   void load(Entry& entry);
   void load_wanted();
   void load_alone(const KeyName& key);
@@ -287,6 +294,7 @@ class Replica {
   BatchNumber durable_number_ = 0;  // all up to here are on stable storage
   GatedAnswers gated_;
   LeafKeeper leaves_;
+  BusyRanges busy_;
   TombstoneKeeper tombstones_;
   FaultListener on_fault_;
   KnownLives lives_{options_.self};

@@ -61,7 +61,8 @@ TEST(ReplicaLeavesAtRandom, AreRightAfterAnyPowerCut) {
   std::size_t leaves = 0;
   std::uint64_t lost = 0;
   std::uint64_t large = 0;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  std::uint64_t unread = 0;
+  for (std::uint64_t seed = 1; seed <= 120; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Random random(seed);
     storage::TestExecutor executor;
@@ -75,6 +76,9 @@ TEST(ReplicaLeavesAtRandom, AreRightAfterAnyPowerCut) {
     const Token middle = 1'000 + random.next() / 2;
     const Token end = random.below(1'000);
     if (seed % 3 == 0) options.large_value_bytes = 20;
+    // In the second half ranges become busy and calm down all the time.
+    const bool may_be_busy = seed > 60;
+    options.busy = {milliseconds(50), may_be_busy ? 2u : 1'000'000u, milliseconds(2)};
     const auto check = [&](storage::Engine& engine) {
       disk.options().read_io_error_chance = 0;
       const OnDisk now = read_disk(engine, executor);
@@ -108,7 +112,8 @@ TEST(ReplicaLeavesAtRandom, AreRightAfterAnyPowerCut) {
         const KeyName name = KeyName::make("t", "key " + std::to_string(number), token);
         const RangeToken range = token > end && token <= middle ? middle : end;
         Record record = value_at(at(++round), Bytes(random.below(30), 'v'));
-        if (random.chance(0.2)) {
+        if (may_be_busy && random.chance(0.01)) replica.want_sums(range);
+        if (random.chance(may_be_busy ? 0.001 : 0.2)) {
           record.kind = RecordKind::tombstone;
           record.value = {};
         }
@@ -121,6 +126,7 @@ TEST(ReplicaLeavesAtRandom, AreRightAfterAnyPowerCut) {
         }
       }
       large += replica.counters().large_values;
+      unread += replica.counters().unread_accepts;
       if (random.chance(0.3)) {
         disk.options().read_io_error_chance = 0;
         executor.run_until_idle();
@@ -141,6 +147,7 @@ TEST(ReplicaLeavesAtRandom, AreRightAfterAnyPowerCut) {
     lost += disk.counters().lost_batches;
   }
   EXPECT_GT(leaves, 1'000u);
+  EXPECT_GT(unread, 1'000u);
   EXPECT_GT(lost, 50u);
   EXPECT_GT(large, 1'000u);
 }

@@ -11,6 +11,18 @@ namespace grey::cluster {
 // Where each of them is a read of the device, the last one waits for all.
 static constexpr std::size_t loaded_together_max = 16;
 
+// The key then passes for a new one, so the request has to be sure to replace its state. A promise
+// record that it may have stays, below the accepted one.
+bool Replica::may_stay_unread(const ReplicaRequest& request) {
+  const HeldRange& range = range_states_[request.range];
+  if (!acceptor_.accepts_over_any(request, range, range.keys.of(request.key.token))) return false;
+  const Record& record = *record_of(request);
+  if (lives_.is_over(record.ballot) || is_large(record.value.size())) return false;
+  // A purge will want the sums in a few minutes.
+  if (!record.has_value() || tombstones_.waiting().contains(request.range)) return false;
+  return busy_.note_cold_write(request.range, range.promised);
+}
+
 void Replica::load(Entry& entry) {
   entry.calls_open = 1;  // so it is not evicted
   wanted_.reserve(loaded_together_max);
@@ -83,6 +95,7 @@ void Replica::on_loaded(ByteView packed) {
     const RangeToken range = entry.waiting.front().request.range;
     // A sum that still counts the record would hide it from repair.
     leaves_.doubt(range, entry.key.token);
+    busy_.interrupt(range);  // no vote may come between the fault and its mending
     if (on_fault_) on_fault_(range, entry.key.token);
     if (options_.bugs.has(PlantedBug::faulty_record_is_absent)) {
       const std::size_t size_before = size_of(entry);

@@ -47,6 +47,7 @@ bool Replica::has_lost_ranges() const {
 void Replica::report_fault(RangeToken range, Token token) {
   ++counters_.faulty_records;
   leaves_.doubt(range, token);
+  busy_.interrupt(range);
   drop_cached(token);
   if (on_fault_) on_fault_(range, token);
 }
@@ -124,6 +125,7 @@ void Replica::forget(RangeToken range, Task done) {
   if (failed_) return;
   RangeState& state = range_states_[range];
   state.memory = RangeMemory::lost;
+  busy_.interrupt(range);
   gate(write_range(range, state), {},
        [done = std::move(done)](const ReplicaReply&) mutable { done(); });
 }

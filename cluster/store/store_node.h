@@ -94,6 +94,8 @@ class StoreNode final : private CoordinatorEnvironment,
 
   /// The sum of the records around `token` says what they do not: it will be counted.
   void doubt_sum(RangeToken range, Token token) { replica_.doubt(range, token); }
+  /// As Replica::want_sums().
+  void want_sums(RangeToken range) { replica_.want_sums(range); }
 
   /// A request of another node's coordinator, for a range of this shard.
   void on_peer_request(const ReplicaRequest& request, Replica::ReplyCallback&& reply);

@@ -10,6 +10,7 @@ static constexpr BugEntry bugs[] = {
     {PlantedBug::promise_not_persisted, "promise_not_persisted", 2, "contention"},
     {PlantedBug::accept_ignores_promise, "accept_ignores_promise", 3, "contention"},
     {PlantedBug::accept_ignores_range_promise, "accept_ignores_range_promise", 3, "home"},
+    {PlantedBug::unread_accept_unchecked, "unread_accept_unchecked", 3, "busy"},
     {PlantedBug::accept_not_persisted, "accept_not_persisted", 3, "contention"},
     {PlantedBug::answered_before_durable, "answered_before_durable", 3, "contention"},
     {PlantedBug::written_without_sync, "written_without_sync", 3, "contention"},

@@ -109,6 +109,16 @@ struct NodeWorld {
     protocol::encode_head(request, head);
     call(channel, protocol::method::put, head, SharedBytes(value), ended, timeout);
   }
+  /// New keys, by way of node 1, until a range is busy there (cluster/store/busy_ranges.h).
+  void put_until_busy() {
+    world.run_for(2 * BusyRangeOptions().pause);  // nodes that have just met compare
+    const auto client = client_of(1, 60);
+    while (process(1).node().store().replica().counters().unread_accepts < 20) {
+      ASSERT_LT(sequence, 50'000u);
+      for (int i = 0; i < 20; ++i) put(*client, "new " + std::to_string(sequence), nullptr);
+      ASSERT_TRUE(run_until_ended());
+    }
+  }
   void remove(rpc::Channel& channel, const std::string& key, Ended* ended, Duration timeout = 5s) {
     Bytes head;
     protocol::RemoveRequest request;

@@ -1,0 +1,125 @@
+#include "cluster/store/busy_ranges.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace grey::cluster {
+
+// So many small records are scanned in the time that it takes to look one up.
+static constexpr std::uint64_t weight_of_a_read = 16;
+// Nobody knows whether an unread key is a new one. A range that may have grown by this factor is
+// surveyed again: its writes may be too few for it by now.
+static constexpr std::uint64_t growth_factor = 4;
+
+BusyRanges::BusyRanges(const std::vector<Arc>& ranges, const BusyRangeOptions& options,
+                       Surveyed surveyed, LeafKeeper& leaves, transport::Executor& executor,
+                       storage::Engine& engine)
+    : options_(options),
+      surveyed_(std::move(surveyed)),
+      leaves_(leaves),
+      executor_(executor),
+      engine_(engine) {
+  for (const Arc& arc : ranges) ranges_[arc.end].arc = arc;
+}
+
+bool BusyRanges::note_cold_write(RangeToken token, const Ballot& range_promise) {
+  auto* const found = ranges_.find(token);
+  if (found == nullptr) return false;
+  Range& range = found->second;
+  ++range.writes;
+  end_period_later();
+  if (range.survey == nullptr && wants_survey(range)) {
+    range.survey = std::make_shared<RangeSurvey>(range.arc, range_promise);
+    const std::uint64_t paid_for = std::max(range.writes * weight_of_a_read, range.weight);
+    turns_.push_back({&range, range.survey, 2 * (paid_for + std::exchange(range.growth, 0))});
+    if (turns_.size() == 1) read_next_page();
+  }
+  return range.is_busy;
+}
+
+void BusyRanges::note_growth(RangeToken token, std::uint64_t weight) {
+  auto* const found = ranges_.find(token);
+  if (found != nullptr && found->second.is_busy) found->second.growth += weight;
+}
+
+void BusyRanges::interrupt(RangeToken token) {
+  auto* const found = ranges_.find(token);
+  if (found == nullptr) return;
+  calm(found->second);
+  found->second.not_before = executor_.now() + options_.pause;
+}
+
+std::size_t BusyRanges::count() const noexcept {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(ranges_, [](const auto& range) { return range.second.is_busy; }));
+}
+
+std::uint64_t BusyRanges::writes_needed(const Range& range) const noexcept {
+  return std::max(options_.writes_min, range.weight / weight_of_a_read);
+}
+
+bool BusyRanges::wants_survey(Range& range) const {
+  if (range.is_busy) return range.growth > growth_factor * weight_of_a_read * writes_needed(range);
+  if (range.writes < writes_needed(range) || executor_.now() < range.not_before) return false;
+  const SpanSum sum = leaves_.tree_of(range.arc.end)->sum();
+  range.weight = std::max(range.weight, sum.keys);
+  if (!sum.known()) range.writes /= 2;  // a count is not to be in vain: another look later
+  return sum.known() && range.writes >= writes_needed(range);
+}
+
+void BusyRanges::read_next_page() {
+  while (!turns_.empty() && turns_.front().survey != turns_.front().range->survey) {
+    turns_.pop_front();
+  }
+  if (turns_.empty()) return;
+  engine_.run(
+      [survey = turns_.front().survey](storage::BlockingReader& reader) -> Result<Bytes> {
+        if (Status read = survey->read_page(reader); !read) return std::unexpected(read.error());
+        return Bytes();
+      },
+      [this, alive = std::weak_ptr(alive_)](const Result<Bytes>& read) {
+        if (alive.expired()) return;
+        on_page(read.has_value());
+        read_next_page();
+      });
+}
+
+void BusyRanges::on_page(bool was_read) {
+  const auto& [range, survey, weight_max] = turns_.front();
+  if (range->survey != survey) return;
+  // A fault is told by whoever reads that key, or by the scrubber.
+  if (!was_read || survey->weight() > weight_max) {
+    range->weight = std::max(range->weight, survey->weight());
+    return interrupt(range->arc.end);
+  }
+  if (!survey->finished()) return;
+  range->weight = survey->weight();
+  range->survey = nullptr;
+  if (std::exchange(range->is_busy, true)) return;
+  // The period in which it begins is not held against it.
+  range->writes = std::max(range->writes, writes_needed(*range));
+  end_period_later();
+  surveyed_(range->arc.end, survey->ballots());
+  leaves_.suspend(range->arc.end);
+}
+
+void BusyRanges::calm(Range& range) {
+  range.writes = range.growth = 0;
+  range.survey = nullptr;
+  if (std::exchange(range.is_busy, false)) leaves_.resume(range.arc.end);
+}
+
+void BusyRanges::end_period_later() {
+  if (std::exchange(timer_set_, true)) return;
+  executor_.schedule_after(options_.period, [this, alive = std::weak_ptr(alive_)] {
+    if (alive.expired()) return;
+    timer_set_ = false;
+    for (auto& [token, range] : ranges_) {
+      if (range.is_busy && 2 * range.writes < writes_needed(range)) calm(range);
+      range.writes = 0;
+    }
+    if (count() > 0) end_period_later();
+  });
+}
+
+}  // namespace grey::cluster

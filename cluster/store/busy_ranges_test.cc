@@ -1,0 +1,152 @@
+// When a replica writes keys without reading them, and that it keeps its word all the same.
+#include <string>
+
+#include "cluster/store/testing/replica_fixture.h"
+
+namespace grey::cluster::testing {
+namespace {
+
+class BusyRangesTest : public ReplicaTest {
+ protected:
+  BusyRangesTest() {
+    options_.ranges = {{1, range}};
+    options_.cache_bytes_max = 0;
+    boot();
+  }
+
+  /// Unlike answer() it lets no period end.
+  ReplicaReply await(const Question& asked) {
+    while (!asked->reply && executor_.run_one()) {
+    }
+    return asked->reply.value();
+  }
+  void pass(Duration time) {
+    bool over = false;
+    executor_.schedule_after(time, [&] { over = true; });
+    while (!over) executor_.run_one();
+  }
+  void write(int keys, ByteView value = "v") {
+    for (int i = 0; i < keys; ++i) {
+      ASSERT_TRUE(await(accept("key " + std::to_string(i), next(), value)).granted);
+    }
+  }
+  void rest_and_reboot() {
+    run();
+    reboot();
+  }
+  Ballot next() { return at(1, ++sequence_); }
+  bool is_busy() const { return replica_->busy_ranges() > 0; }
+  SpanSum sum() const { return replica_->leaves().tree_of(range)->sum(); }
+
+  std::uint64_t sequence_ = 0;
+};
+
+TEST_F(BusyRangesTest, NothingIsReadWhileManyAreWrittenAndAllIsCountedAfterwards) {
+  write(50);
+  const std::uint64_t misses = replica_->counters().cache_misses;
+  write(200, "new");
+  EXPECT_EQ(replica_->counters().cache_misses, misses);
+  EXPECT_FALSE(sum().known());
+  pass(2 * options_.busy.period + milliseconds(1000));
+  EXPECT_FALSE(is_busy());
+  EXPECT_TRUE(sum().known());
+  EXPECT_EQ(sum().keys, 200u);
+  EXPECT_EQ(answer(read("key 0")).record.value.view(), "new");
+  EXPECT_TRUE(stored(index_storage_key(name_of("key 199"))));
+}
+
+TEST_F(BusyRangesTest, FewWritesOfManyKeysDoNotCostTheSums) {
+  write(3200);
+  rest_and_reboot();
+  for (int period = 0; period < 3; ++period) {
+    write(190);
+    EXPECT_FALSE(is_busy());
+    pass(options_.busy.period);
+  }
+  write(220);
+  EXPECT_TRUE(is_busy());
+}
+
+TEST_F(BusyRangesTest, NorDoThoseOfFewButHeavyOnes) {
+  for (int i = 0; i < 30; ++i) accept("heavy " + std::to_string(i), next(), Bytes(200'000, 'v'));
+  write(100);
+  EXPECT_FALSE(is_busy());
+}
+
+TEST_F(BusyRangesTest, ARangeThatHasOutgrownItsWritesIsCounted) {
+  write(3000);
+  for (int period = 0; period < 2; ++period) {
+    ASSERT_TRUE(is_busy());
+    write(40);  // as many as it began with
+    pass(options_.busy.period);
+  }
+  EXPECT_FALSE(is_busy());
+}
+
+TEST_F(BusyRangesTest, WhoWantsTheSumsGetsThemWhileTheWritesGoOn) {
+  write(100);
+  replica_->want_sums(range);
+  write(300);
+  EXPECT_TRUE(sum().known());
+  EXPECT_EQ(sum().keys, 300u);
+  pass(options_.busy.pause);
+  write(100);
+  EXPECT_TRUE(is_busy());
+}
+
+TEST_F(BusyRangesTest, WhatAnEarlierLifeHasPromisedHolds) {
+  prepare("k", at(5));
+  rest_and_reboot();
+  write(100);
+  ASSERT_TRUE(is_busy());
+  EXPECT_FALSE(await(accept("k", at(4))).granted);
+}
+
+TEST_F(BusyRangesTest, WhatAnEarlierLifeHasAcceptedHolds) {
+  accept("k", at(5));
+  rest_and_reboot();
+  write(100);
+  ASSERT_TRUE(is_busy());
+  EXPECT_FALSE(await(accept("k", at(4))).granted);
+}
+
+TEST_F(BusyRangesTest, WhatIsPromisedAfterTheSurveyHolds) {
+  write(100);
+  await(prepare("k", at(5)));
+  EXPECT_FALSE(await(accept("k", at(4))).granted);
+}
+
+TEST_F(BusyRangesTest, ARefusalDoesNotMakeAKeyAbsent) {
+  write(1, "there");
+  options_.cache_bytes_max = 1u << 20;
+  rest_and_reboot();
+  for (int i = 0; i < 100; ++i) await(accept("other " + std::to_string(i), next()));
+  ASSERT_TRUE(is_busy());
+  await(prepare_range(at(9)));
+  EXPECT_FALSE(await(accept("key 0", next())).granted);
+  EXPECT_EQ(await(read("key 0")).record.value.view(), "there");
+}
+
+TEST_F(BusyRangesTest, AnEntryThatCannotBeReadMayHoldAnyBallot) {
+  prepare("k", at(5));
+  rest_and_reboot();
+  ASSERT_TRUE(disk_.rot_stored_bit(promise_storage_key(name_of("k")), random_));
+  write(100);
+  EXPECT_EQ(await(accept("k", at(4))).error, ErrorCode::storage_corrupt);
+}
+
+TEST_F(BusyRangesTest, AKeyThatWasFoundFaultyHasNoVoteUntilItIsMended) {
+  write(100);
+  ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name_of("key 0")), random_));
+  EXPECT_EQ(await(read("key 0")).error, ErrorCode::storage_corrupt);
+  EXPECT_EQ(await(accept("key 0", next())).error, ErrorCode::storage_corrupt);
+}
+
+TEST_F(BusyRangesTest, ARangeThatAwaitsAPurgeKeepsItsSums) {
+  await(remove("k", next()));
+  write(100);
+  EXPECT_FALSE(is_busy());
+}
+
+}  // namespace
+}  // namespace grey::cluster::testing

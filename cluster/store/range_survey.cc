@@ -1,0 +1,48 @@
+#include "cluster/store/range_survey.h"
+
+#include "cluster/register/record_codec.h"
+#include "cluster/repair/span.h"
+#include "storage/record_frame.h"
+
+namespace grey::cluster {
+
+RangeSurvey::RangeSurvey(const Arc& range, const Ballot& range_promise)
+    : range_promise_(range_promise) {
+  for (const Span& span : spans_of(range)) {
+    ahead_.push_back(record_storage_bounds(span.first, span.last));
+    ahead_.push_back(promise_storage_bounds(span.first, span.last));
+  }
+}
+
+Status RangeSurvey::read_page(storage::BlockingReader& reader) {
+  constexpr std::size_t entries_max = 4096, bytes_max = 1u << 20;
+  auto& [first, end] = ahead_.back();
+  const auto page = reader.scan(first, end, entries_max, bytes_max);
+  if (!page) return std::unexpected(page.error());
+  for (const auto& [key, stored] : page->entries) {
+    weight_ += scan_weight_of(stored.size());
+    if (Status taken = take(key, stored); !taken) return taken;
+  }
+  if (page->more && !page->entries.empty()) {
+    first = page->entries.back().key + '\0';
+  } else {
+    ahead_.pop_back();
+  }
+  return {};
+}
+
+Status RangeSurvey::take(ByteView key, ByteView stored) {
+  const bool is_record = key.starts_with(record_key_prefix);
+  const auto name = is_record ? parse_record_storage_key(key) : parse_promise_storage_key(key);
+  if (!name) return std::unexpected(name.error());
+  const auto opened =
+      storage::open_record(key, stored, is_record ? record_version_max : promise_version);
+  if (!opened) return std::unexpected(opened.error());
+  const auto ballot =
+      is_record ? ballot_of_record(opened->payload) : decode_promise(opened->payload);
+  if (!ballot) return std::unexpected(ballot.error());
+  ballots_.note(name->token, *ballot, range_promise_);
+  return {};
+}
+
+}  // namespace grey::cluster
