@@ -363,9 +363,15 @@ void Node::watch_peers() {
   links_->judge_peers(now - watch_due_);
   for (const PeerView& peer : links_->view()) {
     PeerSeen& seen = peers_seen_[peer.node];
-    if (peer.up && !seen.up) {
+    // Who has gone and come back between two looks may have missed something, too.
+    const std::uint64_t connections = peer.lane(protocol::Lane::data).state.connections;
+    const std::uint64_t missed = store_.replica().counters().overloaded + peer.shed +
+                                 store_.repairer().hints_dropped_for(peer.node);
+    if (peer.up && (!seen.up || connections != seen.connections)) {
       environment_.log.info("peer {}: connected", peer.node);
       sweeps_.on_peer_up(peer.node);
+    } else if (peer.up) {
+      sweeps_.on_peer_watched(peer.node, missed != seen.missed);
     }
     if (!peer.up && peer.why_down.code == ErrorCode::disk_rolled_back &&
         seen.why != ErrorCode::disk_rolled_back) {
@@ -388,7 +394,7 @@ void Node::watch_peers() {
           dead ? spdlog::level::warn : spdlog::level::info, "peer {}: health {} -> {}, phi {:.1f}",
           peer.node, health_name(seen.health), health_name(peer.verdict.health), peer.verdict.phi);
     }
-    seen = {peer.up, peer.why_down.code, peer.verdict.health};
+    seen = {peer.up, peer.why_down.code, peer.verdict.health, connections, missed};
   }
   watch_due_ = now + watch_interval;
   watch_timer_ = environment_.transport.schedule_at(watch_due_, [this] { watch_peers(); });

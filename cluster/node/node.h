@@ -112,6 +112,8 @@ class Node final : private rpc::RequestHandler {
     bool up = false;
     ErrorCode why = ErrorCode::ok;
     PeerHealth health = PeerHealth::unknown;
+    std::uint64_t connections = 0;  // of its data lane so far
+    std::uint64_t missed = 0;       // requests that it or this node's replica has had to go without
   };
 
   void serve(Done done);

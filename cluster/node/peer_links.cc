@@ -209,6 +209,9 @@ std::uint32_t PeerLinks::reply_bytes_for(const ReplicaRequest& request) const {
 
 void PeerLinks::note_unsent(NodeId to, const rpc::Reply& reply, std::size_t count) {
   if (reply.code == ErrorCode::overloaded && !reply.sent) peer(to).not_sent += count;
+  const bool is_for_load =
+      reply.code == ErrorCode::overloaded || reply.code == ErrorCode::deadline_exceeded;
+  if (is_for_load && (!reply.sent || reply.answered)) peer(to).shed += count;
   if (reply.code == ErrorCode::breaker_open && !reply.answered) peer(to).refused += count;
 }
 
@@ -279,6 +282,7 @@ std::vector<PeerView> PeerLinks::view() const {
     view.breaker_opened = peer->breaker.times_opened();
     view.breaker_refused = peer->refused;
     view.not_sent = peer->not_sent;
+    view.shed = peer->shed;
     out.push_back(std::move(view));
   }
   return out;

@@ -42,10 +42,14 @@ RangeSweeps::RangeSweeps(StoreNode& store, PeerCalls& peers, RangeComparer& comp
     if (!store_.shard().holds(ring.end_of(range))) continue;
     const auto replicas = ring.replicas_of(range);
     const auto self = std::find(replicas.begin(), replicas.end(), store_.self());
-    for (auto peer = self + 1; peer != replicas.end(); ++peer) {
+    for (auto peer = replicas.begin(); peer != replicas.end(); ++peer) {
+      if (peer == self) continue;
       const auto turn = (self - replicas.begin()) + (peer - replicas.begin()) - 1;
-      pairs_.push_back(
-          {.state = {.range = ring.end_of(range), .peer = *peer}, .turn = static_cast<int>(turn)});
+      pairs_.push_back({.state = {.range = ring.end_of(range), .peer = *peer},
+                        .turn = static_cast<int>(turn),
+                        .is_own = self < peer});
+      if (!pairs_.back().is_own) continue;
+      ++own_pairs_;
       ++catching_up_[*peer].open;
       set_due(pairs_.size() - 1,
               executor_.now() + random_.between(Duration(0), options_.interval_max));
@@ -56,17 +60,38 @@ RangeSweeps::RangeSweeps(StoreNode& store, PeerCalls& peers, RangeComparer& comp
 void RangeSweeps::set_due(std::size_t pair, MonotonicTime at) {
   order_.erase({pairs_[pair].due, pair});
   pairs_[pair].due = at;
-  if (!pairs_[pair].under_way) order_.insert({at, pair});
+  if (!pairs_[pair].under_way && at != never) order_.insert({at, pair});
 }
 
 void RangeSweeps::on_peer_up(NodeId peer) {
   on_peer_down(peer);  // whatever was thought of it
+  catching_up_[peer].since = executor_.now();
+  compare_all_with(peer, true);
+}
+
+void RangeSweeps::on_peer_watched(NodeId peer, bool writes_were_missed) {
   const MonotonicTime now = executor_.now();
-  catching_up_[peer].since = now;
+  if (writes_were_missed) {
+    const auto [missed, is_new] = missed_.try_emplace(peer, Missed{now, now});
+    missed->second.last = now;
+    if (is_new) forget_sync_with(peer);
+  }
+  const auto missed = missed_.find(peer);
+  if (missed == missed_.end()) return;
+  const auto [first, last] = missed->second;
+  if (now < std::min(last + options_.calm_time, first + options_.calm_wait_max)) return;
+  missed_.erase(missed);
+  say_("repair: writes may have been missed under load; comparing with node " +
+       std::to_string(peer));
+  compare_all_with(peer, false);
+}
+
+void RangeSweeps::compare_all_with(NodeId peer, bool only_own) {
+  const MonotonicTime now = executor_.now();
   const auto written = store_.replica().leaves().ranges_changed_lately();
   constexpr Duration behind_those = std::chrono::milliseconds(1);
   for (std::size_t i = 0; i < pairs_.size(); ++i) {
-    if (pairs_[i].state.peer != peer) continue;
+    if (pairs_[i].state.peer != peer || (only_own && !pairs_[i].is_own)) continue;
     const bool first = written.contains(pairs_[i].state.range);
     set_due(i, now + options_.settle_time + pairs_[i].turn * options_.turn_time +
                    (first ? Duration(0) : behind_those));
@@ -75,13 +100,18 @@ void RangeSweeps::on_peer_up(NodeId peer) {
 }
 
 void RangeSweeps::on_peer_down(NodeId peer) {
+  catching_up_[peer] = {};
+  forget_sync_with(peer);
+}
+
+void RangeSweeps::forget_sync_with(NodeId peer) {
   Catching& catching = catching_up_[peer];
-  catching = {};
+  catching.open = 0;
   for (Pair& pair : pairs_) {
     if (pair.state.peer != peer) continue;
     pair.state.in_sync_since.reset();
     pair.again_delay = {};
-    ++catching.open;
+    if (pair.is_own) ++catching.open;
   }
 }
 
@@ -92,13 +122,15 @@ void RangeSweeps::shut_down() {
 
 std::vector<RangeSync> RangeSweeps::ranges() const {
   std::vector<RangeSync> out;
-  out.reserve(pairs_.size());
-  for (const Pair& pair : pairs_) out.push_back(pair.state);
+  out.reserve(own_pairs_);
+  for (const Pair& pair : pairs_) {
+    if (pair.is_own) out.push_back(pair.state);
+  }
   return out;
 }
 
 std::size_t RangeSweeps::in_sync() const noexcept {
-  std::size_t count = pairs_.size();
+  std::size_t count = own_pairs_;
   for (const auto& [peer, catching] : catching_up_) count -= catching.open;
   return count;
 }
@@ -137,7 +169,8 @@ void RangeSweeps::begin(std::size_t pair) {
 void RangeSweeps::finish(std::size_t pair, Duration wait) {
   pairs_[pair].under_way = false;
   --running_;
-  set_due(pair, executor_.now() + wait);
+  const bool is_done = !pairs_[pair].is_own && pairs_[pair].state.in_sync_since;
+  set_due(pair, is_done ? never : executor_.now() + wait);
   arm();
 }
 
@@ -182,7 +215,7 @@ void RangeSweeps::note(Pair& pair, const ComparedRange& found) {
     note_in_sync(pair);
   } else if (pair.state.in_sync_since) {
     pair.state.in_sync_since.reset();
-    ++catching.open;
+    if (pair.is_own) ++catching.open;
   }
 }
 
@@ -190,11 +223,13 @@ void RangeSweeps::note_in_sync(Pair& pair) {
   if (pair.state.in_sync_since) return;
   const MonotonicTime now = executor_.now();
   pair.state.in_sync_since = now;
+  if (!pair.is_own) return;
   Catching& catching = catching_up_[pair.state.peer];
   GREY_CHECK(catching.open > 0);
   if (--catching.open > 0 || catching.since == MonotonicTime{}) return;
-  const auto ranges = std::ranges::count_if(
-      pairs_, [&](const Pair& other) { return other.state.peer == pair.state.peer; });
+  const auto ranges = std::ranges::count_if(pairs_, [&](const Pair& other) {
+    return other.is_own && other.state.peer == pair.state.peer;
+  });
   say_(sentence_of(pair.state.peer, static_cast<std::size_t>(ranges), catching.keys,
                    now - catching.since));
   catching.since = {};  // what differs later is told by the figures

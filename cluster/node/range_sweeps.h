@@ -4,7 +4,8 @@
 // comparison costs one small message if there is nothing to do.
 //
 // Of two replicas the first in ring order compares. What only the other one has a record of, it
-// tells back (missed_keys.h).
+// tells back (missed_keys.h). A node that knows of writes that were missed compares, whichever of
+// the two it is.
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -37,6 +38,10 @@ struct SweepOptions {
   /// has not brought the two closer: keys that are written all the time, or cannot be read.
   Duration again_delay = std::chrono::milliseconds(500);
   Duration again_delay_max = std::chrono::minutes(1);
+  /// After writes were missed: for so long none, or repair would add to the overload. But no longer
+  /// than the second after the first one.
+  Duration calm_time = std::chrono::seconds(5);
+  Duration calm_wait_max = std::chrono::minutes(10);
   std::size_t at_once_max = 4;
   /// Keys handed to the repairer and not looked at yet: more wait here.
   std::size_t keys_waiting_max = 1000;
@@ -78,6 +83,9 @@ class RangeSweeps {
   void on_peer_up(NodeId peer);
   /// Nobody knows from here on what it holds.
   void on_peer_down(NodeId peer);
+  /// Every now and then, of a peer that is up: whether it or this node may have missed a write
+  /// since the last call, which no hint remembers.
+  void on_peer_watched(NodeId peer, bool writes_were_missed);
   /// Drops what is under way; the links to the peers may go after this.
   void shut_down();
 
@@ -85,7 +93,7 @@ class RangeSweeps {
   std::vector<RangeSync> ranges() const;
   /// Of these, those that are in sync.
   std::size_t in_sync() const noexcept;
-  std::size_t pairs() const noexcept { return pairs_.size(); }
+  std::size_t pairs() const noexcept { return own_pairs_; }
   const SweepCounters& counters() const noexcept { return counters_; }
 
  private:
@@ -94,6 +102,7 @@ class RangeSweeps {
     RangeSync state;
     int turn = 0;  // among the pairs of the range
     MonotonicTime due{};
+    bool is_own = true;  // else it is the peer's to compare and to tell of, as a rule
     bool under_way = false;
     Duration again_delay{};           // the last one; zero: nothing differed
     bool alike_but_for_sums = false;  // the last time
@@ -113,6 +122,12 @@ class RangeSweeps {
     std::uint64_t keys = 0;
   };
 
+  struct Missed {
+    MonotonicTime first, last;
+  };
+
+  void compare_all_with(NodeId peer, bool only_own);
+  void forget_sync_with(NodeId peer);
   void arm();
   void run_due();
   void begin(std::size_t pair);
@@ -134,6 +149,8 @@ class RangeSweeps {
   std::vector<Pair> pairs_;
   std::set<std::pair<MonotonicTime, std::size_t>> order_;  // of those not under way, by due time
   std::map<NodeId, Catching> catching_up_;
+  std::map<NodeId, Missed> missed_;  // not compared since
+  std::size_t own_pairs_ = 0;
   std::size_t running_ = 0;
   transport::TimerId timer_ = 0;
   SweepCounters counters_;

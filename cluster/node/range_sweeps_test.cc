@@ -101,6 +101,58 @@ TEST_F(RangeSweepsTest, InSyncIsSaidOnlyOfWhatWasCompared) {
   EXPECT_TRUE(all_equal());
 }
 
+TEST_F(RangeSweepsTest, APeerThatIsBackAtOnceIsComparedToo) {
+  w_.world.run_for(10s);
+  const SweepCounters& of_first = w_.process(1).node().sweeps().counters();
+  const std::uint64_t compared = of_first.ranges_compared;
+  w_.process(3).kill();
+  w_.process(3).boot();
+  w_.world.run_for(5s);
+  EXPECT_GT(of_first.ranges_compared, compared);
+}
+
+class WritesThrough : public RangeSweepsTest, public ::testing::WithParamInterface<NodeId> {};
+INSTANTIATE_TEST_SUITE_P(AnotherNodeOrItsOwn, WritesThrough, ::testing::Values(1, 3));
+
+// Its disk stands still for longer than hints are tried; no connection ends.
+TEST_P(WritesThrough, AReplicaGetsWhatItHasMissedUnderLoad) {
+  w_.world.run_for(10s);
+  storage::MemoryDiskOptions& disk = w_.process(3).disk().options();
+  disk.sync_latency_min = disk.sync_latency_max = 60s;
+  const auto client = w_.client_of(GetParam());
+  const SharedBytes value(Bytes(200'000, 'v'));
+  while (w_.sequence < 600) {
+    Bytes head;
+    const Bytes key = std::to_string(++w_.sequence);
+    protocol::encode_head(
+        protocol::PutRequest{key, {{7, 7}, w_.sequence}, {1, {}, 1u << 20}, value.view(), {}},
+        head);
+    w_.call(*client, protocol::method::put, head, value, nullptr);
+    w_.world.run_for(2ms);
+  }
+  disk.sync_latency_min = disk.sync_latency_max = 1ms;
+  w_.world.run_for(1s);
+  const RangeSweeps& sweeps = w_.process(GetParam()).node().sweeps();
+  EXPECT_LT(sweeps.in_sync(), sweeps.pairs());
+  w_.world.run_for(5min);
+  EXPECT_TRUE(all_equal());
+  EXPECT_EQ(sweeps.in_sync(), sweeps.pairs());
+}
+
+// Long before they would calm down by themselves.
+TEST_F(RangeSweepsTest, BusyRangesAreCountedForAPeerThatIsBack) {
+  w_.put_until_busy();
+  w_.process(3).kill();
+  write(1, 51, "missed ", 200);
+  w_.process(3).boot();
+  w_.world.run_for(20s);
+  EXPECT_TRUE(all_equal());
+  for (const NodeId id : {1, 2, 3}) {
+    const RangeSweeps& sweeps = w_.process(id).node().sweeps();
+    EXPECT_EQ(sweeps.in_sync(), sweeps.pairs());
+  }
+}
+
 TEST_F(RangeSweepsTest, EqualNodesSayLittle) {
   write(1, 50, "key ", 200);
   w_.world.run_for(5s);

@@ -41,6 +41,11 @@ std::size_t Repairer::hints_waiting() const noexcept {
   return count;
 }
 
+std::uint64_t Repairer::hints_dropped_for(NodeId node) const noexcept {
+  const auto found = hints_.find(node);
+  return found == hints_.end() ? 0 : found->second.keys.dropped();
+}
+
 void Repairer::tick(MonotonicTime now) {
   next_ = never;
   std::vector<std::uint64_t> late;

@@ -68,6 +68,7 @@ class Repairer {
 
   std::size_t under_way() const noexcept { return running_.size(); }
   std::size_t hints_waiting() const noexcept;
+  std::uint64_t hints_dropped_for(NodeId node) const noexcept;
   const RepairCounters& counters() const noexcept { return counters_; }
   void check_invariants() const;
 
