@@ -21,6 +21,7 @@ class NamedTransport final : public transport::Transport {
   MonotonicTime now() const override { return inner_.now(); }
   std::int64_t unix_time_ns() const override { return inner_.unix_time_ns(); }
   void post(Task task) override { inner_.post(std::move(task)); }
+  void post_after_poll(Task task) override { inner_.post_after_poll(std::move(task)); }
   void post_from_any_thread(Task task) override { inner_.post_from_any_thread(std::move(task)); }
   transport::TimerId schedule_at(MonotonicTime at, Task task) override {
     return inner_.schedule_at(at, std::move(task));

@@ -43,6 +43,7 @@ AsioTransport::~AsioTransport() {
 MonotonicTime AsioTransport::now() const { return loop_->clock().now(); }
 std::int64_t AsioTransport::unix_time_ns() const { return loop_->clock().unix_time_ns(); }
 void AsioTransport::post(Task task) { loop_->post(std::move(task)); }
+void AsioTransport::post_after_poll(Task task) { loop_->post_after_poll(std::move(task)); }
 void AsioTransport::post_from_any_thread(Task task) {
   loop_->post_from_any_thread(std::move(task));
 }

@@ -31,6 +31,7 @@ class AsioTransport final : public RunnableTransport {
   MonotonicTime now() const override;
   std::int64_t unix_time_ns() const override;
   void post(Task task) override;
+  void post_after_poll(Task task) override;
   void post_from_any_thread(Task task) override;
   TimerId schedule_at(MonotonicTime at, Task task) override;
   bool cancel(TimerId id) override;

@@ -167,5 +167,20 @@ TEST(AsioTransport, RunsOnAStrandOfSeveralThreads) {
   game.reset();
 }
 
+TEST(AsioTransport, TasksFollowOneAnotherInOneHandlerButNotForEver) {
+  boost::asio::io_context context;
+  auto loop = std::move(*AsioTransport::create(context.get_executor()));
+  int runs = 0, runs_before_other = 0;
+  std::function<void()> again = [&] {
+    if (++runs < 1000) loop->post(again);
+  };
+  loop->post(again);
+  boost::asio::post(context, [&] { runs_before_other = runs; });
+  context.run();
+  EXPECT_EQ(runs, 1000);
+  EXPECT_GT(runs_before_other, 1);
+  EXPECT_LE(runs_before_other, 8);
+}
+
 }  // namespace
 }  // namespace grey::transport::asio

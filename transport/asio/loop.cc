@@ -8,25 +8,41 @@ namespace {
 
 // A timer is armed for no longer than this; then it looks again.
 constexpr Duration arm_max = std::chrono::hours(1);
+// Rounds of posted tasks in one handler.
+constexpr int rounds_max = 8;
 
 }  // namespace
 
 void Loop::post(Task task) {
   if (dead_) return;
   posted_.push_back(std::move(task));
+  drain_soon();
+}
+
+void Loop::post_after_poll(Task task) {
+  wants_poll_ = true;
+  post(std::move(task));
+}
+
+void Loop::drain_soon() {
   if (std::exchange(drain_pending_, true)) return;
   boost::asio::post(executor_, pooled([self = shared_from_this()] { self->drain_posted(); }));
 }
 
-// Runs what was posted before; what these tasks post comes after other work has had its turn.
+// What these tasks post follows at once, since each way through a strand costs more than most of
+// them do; but not for ever, or nothing else would have its turn.
 void Loop::drain_posted() {
-  drain_pending_ = false;
-  running_.swap(posted_);
-  for (Task& task : running_) {
-    if (dead_) break;
-    std::exchange(task, {})();
+  wants_poll_ = false;
+  for (int round = 0; round < rounds_max && !posted_.empty() && !wants_poll_; ++round) {
+    running_.swap(posted_);
+    for (Task& task : running_) {
+      if (dead_) break;
+      std::exchange(task, {})();
+    }
+    running_.clear();
   }
-  running_.clear();
+  drain_pending_ = false;
+  if (!posted_.empty()) drain_soon();
 }
 
 void Loop::post_from_any_thread(Task task) {

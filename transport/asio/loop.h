@@ -28,6 +28,7 @@ class Loop : public std::enable_shared_from_this<Loop> {
   const SystemClock& clock() const noexcept { return clock_; }
 
   void post(Task task);
+  void post_after_poll(Task task);
   void post_from_any_thread(Task task);
   TimerId schedule_at(MonotonicTime at, Task task);
   bool cancel(TimerId id) { return timers_.remove(id).has_value(); }
@@ -48,6 +49,7 @@ class Loop : public std::enable_shared_from_this<Loop> {
   }
 
  private:
+  void drain_soon();
   void drain_posted();
   void drain_inbox();
   void run_timers();
@@ -62,6 +64,7 @@ class Loop : public std::enable_shared_from_this<Loop> {
   std::vector<Task> posted_;
   std::vector<Task> running_;
   bool drain_pending_ = false;
+  bool wants_poll_ = false;  // before what is posted runs
 
   std::mutex inbox_mutex_;
   std::vector<Task> inbox_;
