@@ -1,6 +1,7 @@
 // Byte strings. Keys, values and wire data are arbitrary bytes; they travel as std::string and
 // std::string_view (the types that hashing, maps, MessagePack and RocksDB all take without a copy).
 #pragma once
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -52,6 +53,13 @@ class SharedBytes {
   std::size_t size() const noexcept { return view().size(); }
   bool empty() const noexcept { return size() == 0; }
   const std::shared_ptr<const void>& owner() const noexcept { return owner_; }
+  /// For whoever will copy or drop it soon: has the processor fetch the count of its owners, which
+  /// lies behind the bytes of a copy_of().
+  [[gnu::always_inline]] void fetch_owners() const noexcept {
+    constexpr std::uintptr_t count_end = 23;  // padding, a pointer and two counts
+    const auto end = reinterpret_cast<std::uintptr_t>(view_.data()) + view_.size();
+    __builtin_prefetch(reinterpret_cast<const void*>(end + count_end));
+  }
 
  private:
   std::shared_ptr<const void> owner_;

@@ -21,12 +21,13 @@ bool RequestGroups::takes(const RequestId& id, const ReplicaRequest& request) no
   if (id.for_repair || id.for_range || wants_value(request)) return false;
   const auto* const accept = std::get_if<AcceptRequest>(&request.body);
   if (accept != nullptr) return accept->record.value.size() <= value_bytes_max;
+  if (const auto* read = std::get_if<ReadRequest>(&request.body)) return read->likely_at_hand;
   return std::holds_alternative<PrepareRequest>(request.body);
 }
 
 void RequestGroups::add(NodeId to, const RequestId& id, const ReplicaRequest& request,
                         bool bypass_breaker) {
-  Open& group = open_group(to);
+  Open& group = open_group(to, std::holds_alternative<ReadRequest>(request.body));
   append(group, id, request, bypass_breaker);
   hurry(group);
 }
@@ -70,12 +71,15 @@ void RequestGroups::hurry(Open& group) {
   });
 }
 
-RequestGroups::Open& RequestGroups::open_group(NodeId to) {
+// Reads leave before the writes of their turn, or they would wait for the disk after all.
+RequestGroups::Open& RequestGroups::open_group(NodeId to, bool of_reads) {
   for (Open& group : open_) {
-    if (group.to == to) return group;
+    if (group.to == to && group.of_reads == of_reads) return group;
   }
-  open_.emplace_back().to = to;
-  return open_.back();
+  Open& group = *open_.emplace(of_reads ? open_.begin() : open_.end());
+  group.to = to;
+  group.of_reads = of_reads;
+  return group;
 }
 
 void RequestGroups::send_hurried() {

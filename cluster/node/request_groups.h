@@ -1,14 +1,14 @@
-// The register's small writes to other nodes. Those that one turn of the event loop has for a peer
-// travel as one request (GROUP) and are answered as one: most of what a small message costs is the
-// call around it. The answers would have come together anyway: a replica commits at once what has
-// come at once.
+// The register's small messages to other nodes. Those that one turn of the event loop has for a
+// peer travel as one request (GROUP) and are answered as one: most of what a small message costs is
+// the call around it. The answers would have come together anyway: a replica commits at once what
+// has come at once.
 //
 // Writes that nobody waits for, because other replicas are the majority, stay for up to ten
 // milliseconds, or until others leave for that peer. It has one request then, and its disk one
 // write, where it would be dozens. To the register that is a slow network.
 //
-// Reads travel alone. Some are answered at once, others once the disk has what they speak of, and
-// none is to wait for another.
+// Reads that are expected to be answered at once have groups of their own, which wait for no disk.
+// Other reads travel alone: none is to wait for another.
 //
 // Loop's thread only.
 #pragma once
@@ -42,7 +42,7 @@ class RequestGroups final : private rpc::CallSink {
   RequestGroups(transport::Executor& executor, GroupCarrier& carrier)
       : executor_(executor), carrier_(carrier) {}
 
-  /// Whether the message is one for groups: an ACCEPT or PREPARE that is small, as is its answer.
+  /// Whether the message is one for groups: it is small, as is its answer.
   static bool takes(const RequestId& id, const ReplicaRequest& request) noexcept;
   /// `bypass_breaker` as in rpc::CallOptions; one message that needs it takes the others along.
   void add(NodeId to, const RequestId& id, const ReplicaRequest& request, bool bypass_breaker);
@@ -56,6 +56,7 @@ class RequestGroups final : private rpc::CallSink {
  private:
   struct Open {
     NodeId to = 0;
+    bool of_reads = false;
     bool is_hurried = false;  // it leaves with this turn
     bool bypass_breaker = false;
     GroupWriter messages;
@@ -66,7 +67,7 @@ class RequestGroups final : private rpc::CallSink {
     std::vector<RequestId> ids;
   };
 
-  Open& open_group(NodeId to);
+  Open& open_group(NodeId to, bool of_reads = false);
   void append(Open& group, const RequestId& id, const ReplicaRequest& request, bool bypass_breaker);
   void hurry(Open& group);
   void send_hurried();
@@ -75,7 +76,7 @@ class RequestGroups final : private rpc::CallSink {
 
   transport::Executor& executor_;
   GroupCarrier& carrier_;
-  std::vector<Open> open_;  // one for each peer, kept for its memory
+  std::vector<Open> open_;  // kept for their memory; those of reads first
   std::vector<Sent> sent_;  // by cookie
   std::vector<std::uint32_t> free_;
   bool is_posted_ = false;

@@ -33,6 +33,9 @@ class RequestGroupsTest : public ::testing::Test, private GroupCarrier {
     record.value = SharedBytes(Bytes(value_bytes, 'v'));
     return {1, 5, KeyName::make("t", key, token_of("t", key)), AcceptRequest{record}};
   }
+  static ReplicaRequest read(const std::string& key, ReadRequest how = {false, true}) {
+    return {1, 5, KeyName::make("t", key, token_of("t", key)), how};
+  }
   void add(NodeId to, const ReplicaRequest& request) {
     groups_.add(to, {.operation = ++operations_, .step = 1}, request, false);
   }
@@ -199,6 +202,27 @@ TEST_F(RequestGroupsTest, WhoeverIsAnsweredMayAskAgain) {
   EXPECT_EQ(messages, 200u);
   for (std::size_t i = 1; i < sent_.size(); ++i) answer(sent_[i], {}, ErrorCode::idle_timeout);
   EXPECT_EQ(answers_.size(), 400u);
+}
+
+TEST_F(RequestGroupsTest, ReadsLeaveTogetherAheadOfWritesAndTakeNoneAlong) {
+  using Methods = std::vector<std::uint32_t>;
+  add(2, accept("a"));
+  add(2, read("a"));
+  add_unhurried(3, accept("a"));
+  add(3, read("b"));
+  add(2, read("c"));
+  pass(Duration(1));
+  ASSERT_EQ(sent_.size(), 3u);
+  EXPECT_EQ(sent_[0].to, 3u);
+  EXPECT_EQ(methods_in(sent_[0]), Methods{peer_method::read});
+  EXPECT_EQ(methods_in(sent_[1]), (Methods{peer_method::read, peer_method::read}));
+  EXPECT_EQ(methods_in(sent_[2]), Methods{peer_method::accept});
+}
+
+TEST_F(RequestGroupsTest, TakeOnlyReadsThatAreLikelyAtHandAndWantNoValue) {
+  EXPECT_TRUE(RequestGroups::takes({.operation = 1}, read("a")));
+  EXPECT_FALSE(RequestGroups::takes({.operation = 1}, read("a", {true, true})));
+  EXPECT_FALSE(RequestGroups::takes({.operation = 1}, read("a", {false, false})));
 }
 
 TEST_F(RequestGroupsTest, TakeOnlySmallWritesThatAreNotOfARangeOrRepair) {

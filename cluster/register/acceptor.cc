@@ -18,13 +18,19 @@ ReplicaReply Acceptor::reply_of(const RangeState& range, const KeyState& key, bo
 
 void Acceptor::include_record(ReplicaReply& reply, const RangeState& range, const KeyState& key,
                               bool want_value) const {
-  reply.record = key.accepted;
+  const Record& record = key.accepted;
+  reply.value_included = want_value || !record.has_value();
+  // To share a value and let go of it again would wait for memory that nobody needs.
+  reply.record = {.ballot = record.ballot,
+                  .kind = record.kind,
+                  .base = record.base,
+                  .operation = record.operation,
+                  .value = reply.value_included ? record.value : SharedBytes(),
+                  .expires_at_ms = record.expires_at_ms};
   // Rule 6: absence is (G, bottom).
-  if (key.accepted.kind == RecordKind::absent && !bugs_.has(PlantedBug::absence_without_floor)) {
+  if (record.kind == RecordKind::absent && !bugs_.has(PlantedBug::absence_without_floor)) {
     reply.record.ballot = range.purge_floor;
   }
-  reply.value_included = want_value || !key.accepted.has_value();
-  if (!reply.value_included) reply.record.value = {};
 }
 
 static AcceptorOutcome refuse(std::uint64_t epoch, ErrorCode error) {

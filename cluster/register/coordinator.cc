@@ -82,10 +82,7 @@ void Coordinator::start(OperationHandle handle, OperationRequest request, Monoto
   const std::size_t request_bytes = bytes_of(request);
   // Rule 19: once, so that what is proposed again lives no longer.
   if (request.ttl_ms != 0) request.expires_at_ms = unix_time_ms() + request.ttl_ms;
-  const auto [started, is_new] =
-      operations_.try_emplace(handle, *this, std::move(request), home, deadline);
-  GREY_CHECK(is_new);
-  Running& running = started->second;
+  Running& running = operations_.emplace(handle, *this, std::move(request), home, deadline);
   running.request_bytes = request_bytes;
   operation_bytes_ += request_bytes;
   running.stages.started = now;
@@ -106,6 +103,7 @@ void Coordinator::start(OperationHandle handle, OperationRequest request, Monoto
   } else if (kind == OperationKind::resolve) {
     execute(handle, running, running.operation.begin_prepare(), now);
   } else {
+    running.in_home_keys = home_keys_.hash_of(running.name());
     // Rule 9: one write of a key at a time.
     if (options_.bugs.has(PlantedBug::home_writes_side_by_side)) {
       ready_.push_back(handle);
@@ -133,9 +131,7 @@ void Coordinator::run_ready(MonotonicTime now) {
   while (!ready_.empty()) {
     const OperationHandle handle = ready_.front();
     ready_.pop_front();
-    if (const auto found = operations_.find(handle); found != operations_.end()) {
-      run_write(handle, found->second, now);
-    }
+    if (Running* const running = operations_.find(handle)) run_write(handle, *running, now);
   }
 }
 
@@ -292,23 +288,54 @@ std::optional<ReplicaReply> Coordinator::send_step(OperationHandle handle, Runni
   }
   running.stages.begin_round(round_kind_of(step.kind), now);
   const RequestId id{handle, running.step, false};
-  std::optional<ReplicaReply> own;
+  if (step.kind == Step::Kind::read) return send_reads(id, running, step, nearest, message);
   for (std::size_t i = 0; i < replicas.count; ++i) {
-    if (step.kind == Step::Kind::read) {
-      if ((step.nearest_only && i != nearest) || running.spared.test(i)) continue;
-      message.body = ReadRequest{!step.no_values && (step.want_values || i == nearest)};
-      if (replicas.nodes[i] == options_.self) {
-        own = environment_.read_own(message);
-        if (own) continue;
-      }
-    }
     if (running.spared.test(i)) {
       environment_.send_unhurried(replicas.nodes[i], id, message);
     } else {
       environment_.send(replicas.nodes[i], id, message);
     }
   }
+  return std::nullopt;
+}
+
+// This node's own replica first: what it has at hand, the others most likely have, too.
+std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const Running& running,
+                                                    const Step& step, std::size_t nearest,
+                                                    ReplicaRequest& message) {
+  const ReplicaSet& replicas = running.operation.request().placement.replicas;
+  const auto is_asked = [&](std::size_t i) {
+    return (!step.nearest_only || i == nearest) && !running.spared.test(i);
+  };
+  const auto read_at = [&](std::size_t i, bool likely_at_hand) {
+    return ReadRequest{!step.no_values && (step.want_values || i == nearest), likely_at_hand};
+  };
+  const auto self = static_cast<std::size_t>(replicas.index_of(options_.self));
+  const bool asks_own = self < replicas.count && is_asked(self);
+  if (asks_own) message.body = read_at(self, false);
+  std::optional<ReplicaReply> own = asks_own ? environment_.read_own(message) : std::nullopt;
+  for (std::size_t i = 0; i < replicas.count; ++i) {
+    if (!is_asked(i) || (own && i == self)) continue;
+    message.body = read_at(i, own && step.majority_first);
+    environment_.send(replicas.nodes[i], id, message);
+  }
   return own;
+}
+
+// Answers come in bursts, in the order in which their operations began, and by then the processor
+// has forgotten these. So each answer has one more step fetched for each of the next few: the
+// operation, what that points to, and so on.
+[[gnu::always_inline]] inline void Coordinator::fetch_following(OperationHandle handle) const {
+  operations_.fetch(handle + 6);
+  if (const Running* const third = operations_.find(handle + 3)) {
+    prefetch(third->home);
+    third->operation.request().value.fetch_owners();
+    if (third->serialised) home_keys_.fetch_place(third->in_home_keys);
+  }
+  const Running* const second = operations_.find(handle + 2);
+  if (second != nullptr && second->serialised) home_keys_.fetch(second->in_home_keys);
+  const Running* const next = operations_.find(handle + 1);
+  if (next != nullptr && next->serialised) home_keys_.fetch_value(next->in_home_keys);
 }
 
 void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply,
@@ -322,9 +349,10 @@ void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply&
     }
     return run_ready(now);
   }
-  const auto found = operations_.find(id.operation);
-  if (found == operations_.end()) return;
-  Running& running = found->second;
+  Running* const found = operations_.find(id.operation);
+  if (found == nullptr) return;
+  fetch_following(id.operation);
+  Running& running = *found;
   const Placement& placement = running.operation.request().placement;
   const int replica = placement.replicas.index_of(from);
   if (replica < 0) return;
@@ -378,9 +406,9 @@ void Coordinator::on_no_reply(NodeId from, const RequestId& id, MonotonicTime no
     }
     return run_ready(now);
   }
-  const auto found = operations_.find(id.operation);
-  if (found == operations_.end() || found->second.step != id.step) return;
-  Running& running = found->second;
+  Running* const found = operations_.find(id.operation);
+  if (found == nullptr || found->step != id.step) return;
+  Running& running = *found;
   const int replica = running.operation.request().placement.replicas.index_of(from);
   if (replica < 0) return;
   advance(id.operation, running, running.operation.on_no_reply(static_cast<std::size_t>(replica)),
@@ -429,10 +457,8 @@ void Coordinator::count(const OperationRequest& request, const OperationResult& 
 }
 
 void Coordinator::end(OperationHandle handle, OperationResult result, MonotonicTime now) {
-  const auto found = operations_.find(handle);
-  GREY_CHECK(found != operations_.end());
-  const auto ended = operations_.extract(found);
-  Running& running = ended.mapped();
+  const auto ended = operations_.take(handle);
+  Running& running = *ended;
   count_reply_values(running, 0);
   operation_bytes_ -= running.request_bytes;
   const OperationRequest& request = running.operation.request();
@@ -520,7 +546,7 @@ void Coordinator::check_invariants() const {
   std::size_t answered_early = 0;
   std::size_t writers = 0;
   std::size_t waiting = 0;
-  for (const auto& [handle, running] : operations_) {
+  operations_.for_each([&](OperationHandle, const Running& running) {
     running.operation.check_invariants();
     GREY_CHECK(running.timer_at <= std::min(running.due, running.deadline));
     GREY_CHECK(next_deadline() <= running.timer_at);
@@ -534,7 +560,7 @@ void Coordinator::check_invariants() const {
     GREY_CHECK(running.serialised || running.waiting.empty());
     writers += running.serialised ? 1 : 0;
     waiting += running.waiting.size();
-  }
+  });
   GREY_CHECK(reply_value_bytes == reply_value_bytes_);
   GREY_CHECK(operation_bytes == operation_bytes_);
   GREY_CHECK(writers == writers_.size());

@@ -9,15 +9,14 @@
 #include <deque>
 #include <list>
 #include <memory>
-#include <memory_resource>
 #include <optional>
 #include <queue>
 #include <tuple>
-#include <unordered_map>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "cluster/register/handle_table.h"
 #include "cluster/register/home.h"
 #include "cluster/register/messages.h"
 #include "cluster/register/name_table.h"
@@ -27,7 +26,7 @@
 
 namespace grey::cluster {
 
-/// Names an operation at its coordinator; chosen by whoever starts it, never 0.
+/// Names an operation at its coordinator; chosen by whoever starts it, never 0. Best counted up.
 using OperationHandle = std::uint64_t;
 
 /// Names a message, so that its answer finds its step; answers of earlier steps are dropped.
@@ -159,6 +158,10 @@ class Coordinator final : private BallotSource {
                                      const KeyState& key);
   /// Has the processor fetch what is known here of the range.
   [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { ranges_.fetch(range); }
+  /// A step before that: where to find it.
+  [[gnu::always_inline]] void fetch_place(RangeToken range) const noexcept {
+    ranges_.fetch_place(range);
+  }
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   /// No answer will come (the connection is gone, the deadline of the call has passed).
   void on_no_reply(NodeId from, const RequestId& id, MonotonicTime now);
@@ -213,6 +216,7 @@ class Coordinator final : private BallotSource {
     bool is_round = false;           // what is due is the end of a round's patience
     std::uint8_t rounds_timed_out = 0;
     std::uint32_t step = 0;
+    NameHash in_home_keys = {};          // of a write's key
     bool serialised = false;             // holds its key
     std::list<OperationHandle> waiting;  // for the key, if this holds it; mostly none
     std::size_t reply_value_bytes = 0;
@@ -250,6 +254,10 @@ class Coordinator final : private BallotSource {
   /// Returns the answer of this node's own replica, if that has given it already.
   std::optional<ReplicaReply> send_step(OperationHandle handle, Running& running, const Step& step,
                                         MonotonicTime now);
+  std::optional<ReplicaReply> send_reads(const RequestId& id, const Running& running,
+                                         const Step& step, std::size_t nearest,
+                                         ReplicaRequest& message);
+  void fetch_following(OperationHandle handle) const;
   void take_answer(OperationHandle handle, Running& running, std::size_t replica,
                    const ReplicaReply& reply, MonotonicTime now);
   void answer_early(OperationHandle handle, Running& running, const Record& proposed);
@@ -288,8 +296,7 @@ class Coordinator final : private BallotSource {
   std::uint64_t windows_end_ = 0;  // further than what is seen, after refusals
   std::uint64_t highest_round_ = 0;
   std::size_t answered_early_ = 0;
-  std::pmr::unsynchronized_pool_resource memory_;  // of operations: malloc is slow above 1 KiB
-  std::pmr::unordered_map<OperationHandle, Running> operations_{&memory_};
+  HandleTable<Running> operations_;
   NameTable<Running> writers_;        // those that hold their keys
   std::size_t waiting_for_turn_ = 0;  // behind all of them
   RangeMap<HomeRange> ranges_;

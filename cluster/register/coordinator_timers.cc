@@ -32,8 +32,8 @@ bool Coordinator::still_counts(const Timer& timer) const {
     const HomeRange& home = ranges_.find(timer.target)->second;
     return home.state == HomeRange::State::acquiring && home.due == timer.at;
   }
-  const auto found = operations_.find(timer.target);
-  return found != operations_.end() && found->second.timer_at == timer.at;
+  const Running* const running = operations_.find(timer.target);
+  return running != nullptr && running->timer_at == timer.at;
 }
 
 void Coordinator::on_timer(OperationHandle handle, Running& running, MonotonicTime now) {
@@ -59,9 +59,9 @@ void Coordinator::set_timer(const Timer& timer) {
   timers_.push(timer);
   if (timers_.size() < std::max(timers_kept_min, 8 * (operations_.size() + ranges_.size()))) return;
   std::vector<Timer> live;
-  for (const auto& [handle, running] : operations_) {
+  operations_.for_each([&live](OperationHandle handle, const Running& running) {
     if (running.timer_at != never) live.push_back({running.timer_at, handle, false});
-  }
+  });
   for (const auto& [token, home] : ranges_) {
     if (home.state == HomeRange::State::acquiring) live.push_back({home.due, token, true});
   }

@@ -46,6 +46,15 @@ class HomeKeys {
   const Record* last_write(ByteView key, const Ballot& promise) const;
   void remember(ByteView key, const Ballot& promise, const Record& chosen);
   void forget(ByteView key);
+  /// Have the processor fetch what remember() will need, as NameTable does.
+  NameHash hash_of(ByteView key) const noexcept { return write_of_.hash_to_fetch(key); }
+  [[gnu::always_inline]] void fetch_place(NameHash key) const noexcept {
+    write_of_.fetch_place(key);
+  }
+  [[gnu::always_inline]] void fetch(NameHash key) const noexcept { write_of_.fetch(key); }
+  [[gnu::always_inline]] void fetch_value(NameHash key) const noexcept {
+    if (const Write* const write = write_of_.likely(key)) write->record.value.fetch_owners();
+  }
 
   /// Rule 9: no one-round CAS on the key until a later write of this promise is chosen.
   void ban_fast_cas(ByteView key, const Ballot& promise);

@@ -19,6 +19,9 @@
 
 namespace grey::cluster {
 
+/// Of a name in one table.
+enum class NameHash : std::uint64_t {};
+
 template <typename T>
 class NameTable {
  public:
@@ -47,12 +50,25 @@ class NameTable {
       __builtin_prefetch(&slots_[home_of(hashes[i])]);
     }
     for (std::size_t i = 0; i < names.size(); ++i) {
-      std::size_t at = home_of(hashes[i]);
-      while (slots_[at].object != nullptr && slots_[at].hash != hashes[i]) at = behind(at);
-      places[i] = slots_[at].object;
+      places[i] = likely(NameHash{hashes[i]});
       if (places[i] != nullptr) prefetch(*places[i]);
     }
     return places;
+  }
+  /// The same for one name, in two steps with other work between them.
+  NameHash hash_to_fetch(ByteView name) const noexcept { return NameHash{hash_of(name)}; }
+  [[gnu::always_inline]] void fetch_place(NameHash hash) const noexcept {
+    if (size_ > 0) __builtin_prefetch(&slots_[home_of(std::to_underlying(hash))]);
+  }
+  [[gnu::always_inline]] void fetch(NameHash hash) const noexcept {
+    if (const T* const object = likely(hash)) prefetch(*object);
+  }
+  /// Its object, unless two names have one hash: good for fetching only.
+  const T* likely(NameHash hash) const noexcept {
+    if (size_ == 0) return nullptr;
+    std::size_t at = home_of(std::to_underlying(hash));
+    while (slots_[at].object != nullptr && NameHash{slots_[at].hash} != hash) at = behind(at);
+    return slots_[at].object;
   }
   /// The one that is there.
   T& at(ByteView name) const {

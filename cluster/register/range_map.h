@@ -31,6 +31,10 @@ class RangeMap {
   [[gnu::always_inline]] void fetch(RangeToken range) const noexcept {
     if (const Item* const known = find(range)) prefetch(*known);
   }
+  /// A step before that, for whoever has many ranges to fetch: where to find it.
+  [[gnu::always_inline]] void fetch_place(RangeToken range) const noexcept {
+    if (!slots_.empty()) __builtin_prefetch(&slots_[range & (slots_.size() - 1)]);
+  }
   /// Made of `arguments` if there is none.
   template <typename... Arguments>
   T& find_or_make(RangeToken range, Arguments&&... arguments) {

@@ -20,6 +20,11 @@ class LeafList {
   void append(const Leaf& leaf);
   /// The last leaf that begins at `token` or before it; the first one if none does.
   Place find(Token token) const noexcept;
+  /// Has the processor fetch what find() looks at first, and after that a short list's leaves.
+  [[gnu::always_inline]] void fetch_blocks() const noexcept { __builtin_prefetch(blocks_.data()); }
+  [[gnu::always_inline]] void fetch_first_leaves() const noexcept {
+    if (!blocks_.empty()) __builtin_prefetch(blocks_.front().data());
+  }
   Leaf& operator[](const Place& at) noexcept { return blocks_[at.block][at.index]; }
   const Leaf& operator[](const Place& at) const noexcept { return blocks_[at.block][at.index]; }
   Place next(const Place& at) const noexcept {

@@ -60,6 +60,7 @@ class LeafTree {
   bool is_suspended() const noexcept { return suspended_; }
 
   const Leaf& leaf_at(Token token) const noexcept { return leaves_[leaves_.find(token)]; }
+  const LeafList& leaves() const noexcept { return leaves_; }
   /// The span of the leaf that `token` is in.
   Span leaf_span(Token token) const noexcept { return span_of(leaves_.find(token)); }
   /// The leaf as it is to be stored; none if it is not counted and so must not be on disk.

@@ -1,6 +1,7 @@
 #include "cluster/store/leaf_keeper.h"
 
 #include <algorithm>
+#include <array>
 #include <unordered_set>
 #include <utility>
 
@@ -121,6 +122,25 @@ std::set<RangeToken> LeafKeeper::ranges_changed_lately() const {
 void LeafKeeper::touch(const LeafTree& tree, std::optional<Token> first) {
   if (first) touched_.push_back({*first, &tree});
   if (tree.wants_count()) count_soon();
+}
+
+// Each step tells where the next one lies, so all take one before any takes the next.
+void LeafKeeper::fetch(std::span<const ReplicaRequest> requests) const {
+  std::array<std::pair<const LeafTree*, Token>, fetched_together_max> room;
+  std::size_t count = 0;
+  for (const ReplicaRequest& request : requests) {
+    if (record_of(request) != nullptr) trees_.fetch_place(request.range);
+  }
+  for (const ReplicaRequest& request : requests) {
+    const LeafTree* const tree = record_of(request) != nullptr ? tree_of(request.range) : nullptr;
+    if (tree == nullptr) continue;
+    prefetch(*tree);
+    room.at(count++) = {tree, request.key.token};
+  }
+  const auto changed = std::span(room).first(count);
+  for (const auto& [tree, token] : changed) tree->leaves().fetch_blocks();
+  for (const auto& [tree, token] : changed) tree->leaves().fetch_first_leaves();
+  for (const auto& [tree, token] : changed) prefetch(tree->leaf_at(token));
 }
 
 void LeafKeeper::change(RangeToken range, const KeyName& key, const Digest& before,

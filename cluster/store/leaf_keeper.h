@@ -13,9 +13,11 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "base/task.h"
+#include "cluster/register/messages.h"
 #include "cluster/register/range_map.h"
 #include "cluster/register/record.h"
 #include "cluster/repair/leaf_tree.h"
@@ -46,12 +48,9 @@ class LeafKeeper {
   /// Reads the leaves back. Fails as the engine's reads do, not for damaged leaves.
   void open(std::move_only_function<void(Status)> done);
 
-  /// Has the processor fetch what change() will look at first.
-  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { trees_.fetch(range); }
-  /// The same for the leaf itself, which is found by that.
-  [[gnu::always_inline]] void fetch(RangeToken range, Token token) const noexcept {
-    if (const auto* const tree = trees_.find(range)) prefetch(tree->second.leaf_at(token));
-  }
+  /// Has the processor fetch what change() needs for the records that these requests bring,
+  /// fetched_together_max at most.
+  void fetch(std::span<const ReplicaRequest> requests) const;
   /// A record goes from `before` to `now` in the batch that is open.
   void change(RangeToken range, const KeyName& key, const Digest& before, const Digest& now);
   /// A record will change outside of all batches. True if the open batch has to be durable first:

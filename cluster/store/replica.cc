@@ -24,8 +24,7 @@ Bytes seal(ByteView key, Bytes payload, std::uint16_t version) {
 template <typename Entry>
 [[gnu::always_inline]] inline void prefetch_next_to_go(const std::list<Entry>& entries) {
   if (entries.size() < 2) return;
-  const ByteView value = entries.back().state.accepted.value.view();
-  __builtin_prefetch(value.data() + value.size());  // the count of its owners, mostly
+  entries.back().state.accepted.value.fetch_owners();
   prefetch(*std::prev(entries.end(), 2));
 }
 

@@ -29,7 +29,7 @@ void Replica::fetch(std::span<const ByteView> keys) const {
     __builtin_prefetch(entry->key.packed.view().data());
     __builtin_prefetch(value.data());
     __builtin_prefetch(value.data() + std::min(value.size(), cache_line_bytes));
-    __builtin_prefetch(value.data() + value.size());  // and the count of its owners, mostly
+    entry->state.accepted.value.fetch_owners();
   }
 }
 

@@ -92,7 +92,6 @@ Placement StoreNode::placement_in(RangeToken range) const {
 void StoreNode::submit(OperationRequest request, MonotonicTime deadline, ResultCallback done) {
   request.placement = placement_of(request.key);
   GREY_CHECK(shard_.holds(request.placement.range));
-  fetch(request.placement.range);
   const OperationHandle handle = next_handle_++;
   callbacks_.emplace(handle, std::move(done));
   coordinator_.start(handle, std::move(request), deadline, executor_.now());
@@ -110,11 +109,9 @@ std::optional<LoneRead> StoreNode::read_alone(const KeyName& key, bool wants_val
 }
 
 void StoreNode::finish(OperationHandle handle, OperationResult result) {
-  const auto found = callbacks_.find(handle);
-  GREY_CHECK(found != callbacks_.end());
+  callbacks_.fetch(handle + 2);  // operations mostly end in the order in which they began
   // The coordinator may not be entered again from here, and the callback may want to: defer it.
-  finished_->waiting.emplace_back(std::move(found->second), std::move(result));
-  callbacks_.erase(found);
+  finished_->waiting.emplace_back(std::move(*callbacks_.take(handle)), std::move(result));
   if (finished_->waiting.size() > 1) return;
   executor_.post([finished = finished_] {
     finished->waiting.swap(finished->told);
@@ -127,7 +124,6 @@ void StoreNode::finish(OperationHandle handle, OperationResult result) {
 
 void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCallback&& reply) {
   GREY_CHECK(shard_.holds(request.range));
-  fetch(request.range);
   // A peer with the same topology never asks for what is not here; state is kept for no other.
   const auto range = ring_.range_ending_at(request.range);
   const bool of_range = is_of_range(request) || (range && !request.key.packed.empty() &&
@@ -157,11 +153,32 @@ void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {
   std::array<ByteView, fetched_together_max> keys;
   for (std::size_t i = 0; i < requests.size(); ++i) {
     keys.at(i) = requests[i].key.packed;
-    fetch(requests[i].range);
-    replica_.leaves().fetch(requests[i].range);
+    coordinator_.fetch_place(requests[i].range);
+    replica_.ranges().fetch_place(requests[i].range);
+  }
+  for (const ReplicaRequest& next : requests) {
+    replica_.fetch(next.range);
+    if (key_ballot_of(next) != nullptr) coordinator_.fetch(next.range);
   }
   replica_.fetch({keys.data(), requests.size()});
-  for (const ReplicaRequest& next : requests) replica_.leaves().fetch(next.range, next.key.token);
+  replica_.leaves().fetch(requests);
+}
+
+// A write needs no more than its range as yet: the replica comes later, and fetches for itself.
+void StoreNode::fetch(std::span<const OperationRequest> requests) const {
+  std::array<RangeToken, fetched_together_max> ranges;
+  std::array<ByteView, fetched_together_max> read;
+  std::size_t reads = 0;
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    const RangeId range = ring_.range_of(requests[i].key.token);
+    __builtin_prefetch(ring_.homes_of(range).data());
+    ranges.at(i) = ring_.end_of(range);
+    coordinator_.fetch_place(ranges[i]);
+    replica_.ranges().fetch_place(ranges[i]);
+    if (requests[i].kind == OperationKind::get) read[reads++] = requests[i].key.packed;
+  }
+  for (std::size_t i = 0; i < requests.size(); ++i) fetch(ranges[i]);
+  replica_.fetch({read.data(), reads});
 }
 
 void StoreNode::on_peer_reply(NodeId from, const RequestId& id, const ReplicaReply& reply) {

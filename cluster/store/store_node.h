@@ -4,7 +4,6 @@
 //
 // Thread-safety: all methods and callbacks on the executor's thread.
 #pragma once
-#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -107,6 +106,8 @@ class StoreNode final : private CoordinatorEnvironment,
   /// Has the processor fetch what these requests, fetched_together_max at most, are going to need.
   /// One by one each would wait for memory half a dozen times. Changes nothing, and checks nothing.
   void fetch(std::span<const ReplicaRequest> requests) const;
+  /// The same for operations that are about to be submitted.
+  void fetch(std::span<const OperationRequest> requests) const;
   void on_peer_reply(NodeId from, const RequestId& id, const ReplicaReply& reply);
   void on_peer_silence(NodeId from, const RequestId& id);
 
@@ -183,7 +184,7 @@ class StoreNode final : private CoordinatorEnvironment,
   RangeFences fences_;
   std::unordered_map<std::uint64_t, std::move_only_function<void(Result<Ballot>)>> fence_callbacks_;
   OperationHandle next_handle_ = 1;
-  boost::unordered_flat_map<OperationHandle, ResultCallback> callbacks_;
+  HandleTable<ResultCallback> callbacks_;
   const std::shared_ptr<Finished> finished_ = std::make_shared<Finished>();
   LocalRequests local_;
   LocalRequests local_served_;  // by run_local(); else only memory to be used again
