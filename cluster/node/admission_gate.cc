@@ -76,7 +76,7 @@ void AdmissionGate::on_request(WorkKind kind, const rpc::IncomingRequest& reques
     view = {queue_.size(), queued_bytes_, queue_.flows(), queue_.waiting(flow_of(request))};
   }
   switch (const Verdict verdict =
-              admission_.on_arrival(kind, request.deadline, view, parked_(), now)) {
+              admission_.on_arrival(kind, request.deadline, view, parked(), now)) {
     case Verdict::start:
       return start(kind, request, std::move(responder));
     case Verdict::wait:
@@ -84,6 +84,12 @@ void AdmissionGate::on_request(WorkKind kind, const rpc::IncomingRequest& reques
     default:
       return refuse(verdict, responder);
   }
+}
+
+// Nobody is kept waiting by a count that lags behind.
+std::size_t AdmissionGate::parked() {
+  const std::size_t at_least = parked_(false);
+  return admission_.has_room(at_least) ? at_least : parked_(true);
 }
 
 void AdmissionGate::start(WorkKind kind, const rpc::IncomingRequest& request,
@@ -156,7 +162,7 @@ void AdmissionGate::take_turn(Waiting waiting) {
 
 void AdmissionGate::pump() {
   pump_posted_ = false;
-  while (executor_ != nullptr && !queue_.empty() && admission_.has_room(parked_())) {
+  while (executor_ != nullptr && !queue_.empty() && admission_.has_room(parked())) {
     take_turn(*account(queue_.pop()));
   }
   if (executor_ != nullptr && queue_.empty()) admission_.queue_is_empty(executor_->now());

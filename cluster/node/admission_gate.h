@@ -25,10 +25,11 @@ namespace grey::cluster {
 class AdmissionGate final : public rpc::AnswerObserver,
                             public std::enable_shared_from_this<AdmissionGate> {
  public:
-  /// Carries a request out, at once; answers whenever it likes.
+  /// Carries a request out, in this turn of the loop; answers whenever it likes.
   using Handler = std::function<void(const rpc::IncomingRequest&, rpc::Responder)>;
-  /// How many of those in service wait for something that takes none of the node's strength.
-  using Parked = std::function<std::size_t()>;
+  /// How many of those in service wait for something that takes none of the node's strength. That
+  /// shows only when they have begun: `exactly` has all begin that were handed over.
+  using Parked = std::function<std::size_t(bool exactly)>;
 
   /// `executor` outlives the time until close().
   static std::shared_ptr<AdmissionGate> make(transport::Executor& executor,
@@ -63,6 +64,7 @@ class AdmissionGate final : public rpc::AnswerObserver,
   AdmissionGate(transport::Executor& executor, const breaker::AdmissionOptions& options,
                 Random random, Handler handler, Parked parked);
   void on_answered(std::uint64_t cookie, ErrorCode code) override;
+  std::size_t parked();
   void start(breaker::WorkKind kind, const rpc::IncomingRequest& request, rpc::Responder responder);
   void refuse(breaker::Verdict verdict, rpc::Responder& responder);
   void keep_waiting(breaker::WorkKind kind, const rpc::IncomingRequest& request,

@@ -107,21 +107,42 @@ void ClientService::on_request(const rpc::IncomingRequest& request, rpc::Respond
   if (request.method == method::status) {
     return answer_status(protocol::asks_for_ranges(request.body), std::move(responder));
   }
-  OperationRequest operation;
+  OperationRequest& operation = arrived_.emplace_back();
   ByteView key;
-  const ErrorCode error = decode_operation(request, limits_, key, operation);
+  ErrorCode error = decode_operation(request, limits_, key, operation);
+  if (error == ErrorCode::ok &&
+      (request.tenant.empty() || request.tenant.size() > protocol::limit::tenant_bytes)) {
+    error = ErrorCode::tenant_invalid;
+  }
   if (error != ErrorCode::ok) {
+    arrived_.pop_back();
     shared_->figures.note_bad_request();
     (void)responder.refuse(error);
     return;
   }
-  if (request.tenant.empty() || request.tenant.size() > protocol::limit::tenant_bytes) {
-    shared_->figures.note_bad_request();
-    (void)responder.refuse(ErrorCode::tenant_invalid);
-    return;
+  operation.key.assign(request.tenant, key, token_of(request.tenant, key));
+  askers_.push_back({std::move(responder), executor_.now(), request.deadline});
+  if (arrived_.size() == fetched_together_max) return run_arrived();
+  run_soon();
+}
+
+void ClientService::run_soon() {
+  if (std::exchange(is_posted_, true)) return;
+  executor_.post([this, alive = std::weak_ptr(alive_)] {
+    if (alive.expired()) return;
+    is_posted_ = false;
+    run_arrived();
+  });
+}
+
+void ClientService::run_arrived() {
+  if (arrived_.empty()) return;
+  store_.fetch(arrived_);
+  for (std::size_t i = 0; i < arrived_.size(); ++i) {
+    run(std::move(arrived_[i]), std::move(askers_[i]));
   }
-  operation.key = KeyName::make(request.tenant, key, token_of(request.tenant, key));
-  run(std::move(operation), request.deadline, std::move(responder));
+  arrived_.clear();
+  askers_.clear();
 }
 
 void ClientService::Shared::note(OperationKind kind, const OperationResult& result, Duration took) {
@@ -131,13 +152,12 @@ void ClientService::Shared::note(OperationKind kind, const OperationResult& resu
   slow(kind, result.error, *result.stages);
 }
 
-void ClientService::run(OperationRequest operation, MonotonicTime deadline,
-                        rpc::Responder responder) {
+void ClientService::run(OperationRequest&& operation, Asker&& asker) {
   const OperationKind kind = operation.kind;
   const bool wants_value = operation.wants_value;
-  router_.submit(std::move(operation), deadline,
-                 [kind, wants_value, shared = shared_, &clock = clock_, began = clock_.now(),
-                  responder = std::move(responder)](const OperationResult& result) mutable {
+  router_.submit(std::move(operation), asker.deadline,
+                 [kind, wants_value, shared = shared_, &clock = executor_, began = asker.arrived,
+                  responder = std::move(asker.responder)](const OperationResult& result) mutable {
                    shared->note(kind, result, clock.now() - began);
                    answer_operation(kind, wants_value, result, shared->head, responder);
                  });

@@ -1,15 +1,20 @@
 // Answers what clients ask: turns data methods into operations of the store and their outcomes into
 // replies, and says where everything is (CLUSTER_INFO).
 //
+// Operations begin some at a time, in the order in which they came and before the turn of the event
+// loop is over: what they need is fetched from memory at once, where each would wait for its own.
+//
 // Thread-safety: loop's thread only.
 #pragma once
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include "cluster/node/operation_figures.h"
 #include "cluster/node/shard_router.h"
 #include "protocol/data_messages.h"
 #include "rpc/request_handler.h"
+#include "transport/executor.h"
 
 namespace grey::cluster {
 
@@ -19,16 +24,18 @@ class ClientService {
   using SlowSink = std::function<void(OperationKind, ErrorCode, const EndedStages&)>;
 
   /// All but the limits and the version outlive the service; `store` is that of the same shard.
-  ClientService(ShardRouter& router, const StoreNode& store, const Clock& clock,
+  ClientService(ShardRouter& router, const StoreNode& store, transport::Executor& executor,
                 const protocol::DataLimits& limits, std::string server_version, SlowSink slow)
       : router_(router),
         store_(store),
-        clock_(clock),
+        executor_(executor),
         limits_(limits),
         server_version_(std::move(server_version)),
         shared_(std::make_shared<Shared>(std::move(slow))) {}
 
   void on_request(const rpc::IncomingRequest& request, rpc::Responder responder);
+  /// The operations that have come begin now. Nobody is answered from inside.
+  void run_arrived();
 
   /// Listings are noted here, too.
   OperationFigures& figures() const noexcept { return shared_->figures; }
@@ -43,17 +50,28 @@ class ClientService {
     Bytes head;  // of the answer being given; only memory to be used again
   };
 
-  void run(OperationRequest operation, MonotonicTime deadline, rpc::Responder responder);
+  struct Asker {
+    rpc::Responder responder;
+    MonotonicTime arrived;
+    MonotonicTime deadline;
+  };
+
+  void run_soon();
+  void run(OperationRequest&& operation, Asker&& asker);
   void answer_cluster_info(rpc::Responder& responder) const;
   void answer_status(bool with_ranges, rpc::Responder responder);
 
   ShardRouter& router_;
   const StoreNode& store_;
-  const Clock& clock_;
+  transport::Executor& executor_;
   protocol::DataLimits limits_;
   std::string server_version_;
   // Shared with answers under way, which may outlive the service.
   std::shared_ptr<Shared> shared_;
+  std::vector<OperationRequest> arrived_;  // and not begun yet
+  std::vector<Asker> askers_;              // one for each
+  bool is_posted_ = false;
+  const std::shared_ptr<char> alive_ = std::make_shared<char>();
 };
 
 }  // namespace grey::cluster

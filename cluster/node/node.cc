@@ -129,7 +129,10 @@ Node::Node(NodeConfig config, Ring ring, NodeEnvironment environment,
           [this](const rpc::IncomingRequest& request, rpc::Responder responder) {
             carry_out(request, std::move(responder));
           },
-          [this] { return store_.coordinator().waiting_for_turn(); })),
+          [this](bool exactly) {
+            if (exactly) clients_.run_arrived();
+            return store_.coordinator().waiting_for_turn();
+          })),
       bulk_(environment_.transport,
             [this](const rpc::IncomingRequest& request, rpc::Responder responder) {
               carry_out(request, std::move(responder));

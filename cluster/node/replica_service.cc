@@ -81,6 +81,7 @@ void ReplicaService::on_request(const rpc::IncomingRequest& request, rpc::Respon
     (void)responder.refuse(decoded.error().code, decoded.error().detail);
     return;
   }
+  router_.fetch({&*decoded, 1});
   router_.on_peer_request(*decoded,
                           [responder = std::move(responder)](const ReplicaReply& reply) mutable {
                             if (reply.error != ErrorCode::ok) {
