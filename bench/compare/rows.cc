@@ -50,6 +50,11 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   {"grey", "grey-spread", "grey-library", "etcd", "skeleton-memory"},
                   {{per_second, "grey", "etcd", at_least, 4},
                    {per_second, "grey", "skeleton-memory", at_least, 0.6}}});
+  rows.push_back({"get-pipelined",
+                  "linearizable get, 100 B, 50 connections pipelined by 16",
+                  shape(Operation::get, 50, 16, 100),
+                  {"grey-patient", "skeleton-memory"},
+                  {}});
   rows.push_back({"get-one",
                   "linearizable get, 1 client",
                   shape(Operation::get, 1, 1, 100),
