@@ -58,7 +58,7 @@ class SharedBytes {
   [[gnu::always_inline]] void fetch_owners() const noexcept {
     constexpr std::uintptr_t count_end = 23;  // padding, a pointer and two counts
     const auto end = reinterpret_cast<std::uintptr_t>(view_.data()) + view_.size();
-    __builtin_prefetch(reinterpret_cast<const void*>(end + count_end));
+    __builtin_prefetch(reinterpret_cast<const void*>(end + count_end));  // NOLINT(*-int-to-ptr)
   }
 
  private:
