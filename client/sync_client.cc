@@ -7,6 +7,8 @@
 #include <thread>
 #include <utility>
 
+#include "client/orphan_threads.h"
+
 namespace grey {
 
 class SyncClient::Impl {
@@ -19,7 +21,8 @@ class SyncClient::Impl {
   ~Impl() {
     client_.reset();  // then nothing keeps the context busy
     if (is_own_thread()) {
-      thread_.detach();  // it owns the context, and ends when the handler that is here returns
+      // It owns the context, and ends when the handler that is here returns.
+      client::join_before_exit(std::move(thread_), context_);
     } else {
       thread_.join();
     }

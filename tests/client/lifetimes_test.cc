@@ -11,6 +11,8 @@
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
+#include <cstdio>
+#include <cstdlib>
 #include <future>
 #include <memory>
 #include <optional>
@@ -208,6 +210,37 @@ TEST_F(Lifetimes, ABlockingClientIsDestroyedInsideAHandlerOfItsOwn) {
   });
   done.get_future().wait();
   EXPECT_EQ(inside, errc::usage);
+}
+
+/// Exits with 3 as soon as a handler has destroyed its client, on that handler's thread or not.
+[[noreturn]] void exit_after_destruction_in_a_handler(bool in_the_handler) {
+  Options nobody;
+  nobody.seeds = {"127.0.0.1:1"};
+  nobody.timeout = 1ms;
+  auto client = std::make_unique<SyncClient>(nobody);
+  std::promise<void> started, destroyed;
+  client->async().async_get("k", [&](error_code, GetResult) {
+    started.get_future().wait();
+    client.reset();
+    if (in_the_handler) std::exit(3);
+    destroyed.set_value();
+    std::this_thread::sleep_for(200ms);  // a process that does not wait is gone by then
+    std::fputs("the handler has ended", stderr);
+  });
+  started.set_value();
+  destroyed.get_future().wait();
+  std::exit(3);
+}
+
+TEST(LifetimesDeathTest, ExitWaitsForTheThreadOfAClientThatWasDestroyedOnIt) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(exit_after_destruction_in_a_handler(false), ::testing::ExitedWithCode(3),
+              "the handler has ended");
+}
+
+TEST(LifetimesDeathTest, ThatThreadMayExitItself) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(exit_after_destruction_in_a_handler(true), ::testing::ExitedWithCode(3), "");
 }
 
 TEST_F(Lifetimes, ABlockingClientServesManyThreads) {

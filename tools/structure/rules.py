@@ -83,8 +83,8 @@ RULES = [
     Rule(headers("thread", "mutex", "shared_mutex", "condition_variable", "future", "semaphore",
                  "latch", "barrier", "pthread\\.h") + r"|\bstd\s*::\s*(?:jthread|thread)\b",
          # The blocking client owns a thread; the client's test nodes have one each.
-         ["base", "transport", "storage", "apps", "client/sync_client.cc", "client/testing"]
-         + HARNESS,
+         ["base", "transport", "storage", "apps", "client/sync_client.cc",
+          "client/orphan_threads.h", "client/orphan_threads.cc", "client/testing"] + HARNESS,
          "threads and locks outside base/, transport/, storage engines and programs",
          denied=DETERMINISTIC),
     Rule(headers("atomic", "iostream", "cstdlib", "unistd\\.h", "csignal", "signal\\.h", "spdlog/"),
@@ -113,7 +113,9 @@ TEXT_ENDINGS = (".cc", ".h", ".def", ".py", ".sh", ".cmake", ".txt", ".md", ".js
                 ".yml", ".pml", "Makefile", "run")
 
 # Mutable globals that were looked at and are meant: "path: name" -> why.
-GLOBALS_ALLOWED = {}
+GLOBALS_ALLOWED = {
+    "client/orphan_threads.cc: orphans": "threads whose owners are gone, for exit() to wait for",
+}
 # Folders whose files may have mutable globals (signal handlers, counters of a test's allocator).
 GLOBALS_EXEMPT = HARNESS + ["apps"]
 

@@ -7,8 +7,8 @@
 //
 // Destruction ends what async() started (as Client's does) and waits for the thread to end, which
 // waits for nothing but the handlers that are running; no blocking call may be under way. From
-// inside a handler it waits for nothing: the thread ends once that handler has returned. Never
-// throws.
+// inside a handler it waits for nothing: the thread ends once that handler has returned, and the
+// process's exit() waits for that. Never throws.
 #pragma once
 #include <grey/client.h>
 
