@@ -30,6 +30,7 @@ BenchRun::BenchRun(SyncClient& client, BenchOptions options)
     : client_(client),
       options_(std::move(options)),
       values_(options_.value_bytes, options_.seed),
+      steps_(*options_.mix, options_.keys, options_.seed),
       inserted_(options_.keys),
       account_(options_.warm_up, options_.duration) {}
 
@@ -70,41 +71,49 @@ std::optional<LoadFailure> BenchRun::load() {
 }
 
 Results BenchRun::run() {
-  const Duration end = options_.warm_up + options_.duration;
-  const Duration last_send = options_.rate > 0 ? end + send_grace : end;
-  Steps steps(*options_.mix, options_.keys, options_.seed);
   started_ = options_.clock->now();
-  std::uint64_t number = 0;
-  for (;; ++number) {
-    Duration due = due_at(number);
-    if (due >= end) break;
-    wait_until(due);
-    if (!take_room(last_send)) break;
-    const Duration now = since_start();
-    if (options_.rate <= 0) due = now;
-    if (now >= last_send) {
-      give_room();
-      break;
-    }
-    std::uint64_t existing = 0;
-    {
-      const std::scoped_lock lock(mutex_);
-      existing = inserted_.existing();
-    }
-    send({steps.next(existing), due, now});
+  if (is_closed_loop()) {
+    begin_closed_loop();
+  } else {
+    send_at_rate();
+  }
+  std::unique_lock lock(mutex_);
+  while (!changed_.wait_for(lock, progress_interval, [&] { return under_way_ == 0; })) {
+    lock.unlock();
     tell_progress();
+    lock.lock();
   }
-  if (options_.rate > 0) {
-    const std::scoped_lock lock(mutex_);
-    for (Duration due = due_at(number); due < end; due = due_at(++number)) account_.add_unsent(due);
-  }
-  wait_for_all();
-  const std::scoped_lock lock(mutex_);
   return account_.results();
 }
 
+// From then on each operation's handler sends the next one: waking this thread for it would cost
+// more than the operation.
+void BenchRun::begin_closed_loop() {
+  for (std::size_t i = 0; i < options_.outstanding; ++i) {
+    std::unique_lock lock(mutex_);
+    const Duration now = since_start();
+    if (now >= end()) return;
+    ++under_way_;
+    send_next(std::move(lock), now, now);
+  }
+}
+
+void BenchRun::send_at_rate() {
+  const Duration last_send = end() + send_grace;
+  std::uint64_t number = 0;
+  for (; due_at(number) < end(); ++number) {
+    wait_until(due_at(number));
+    std::unique_lock lock(mutex_);
+    if (!wait_for_room(lock, last_send)) break;
+    ++under_way_;
+    send_next(std::move(lock), due_at(number), since_start());
+    tell_progress();
+  }
+  const std::scoped_lock lock(mutex_);
+  for (; due_at(number) < end(); ++number) account_.add_unsent(due_at(number));
+}
+
 Duration BenchRun::due_at(std::uint64_t number) const {
-  if (options_.rate <= 0) return since_start();
   return Duration(static_cast<std::int64_t>(static_cast<double>(number) * 1e9 / options_.rate));
 }
 
@@ -115,21 +124,12 @@ void BenchRun::wait_until(Duration moment) {
   }
 }
 
-bool BenchRun::take_room(Duration limit) {
-  std::unique_lock lock(mutex_);
-  while (under_way_ >= options_.outstanding) {
-    const Duration left = limit - since_start();
-    if (left <= Duration{0}) return false;
+bool BenchRun::wait_for_room(std::unique_lock<std::mutex>& lock, Duration limit) {
+  for (Duration left = limit - since_start(); left > Duration{0}; left = limit - since_start()) {
+    if (under_way_ < options_.outstanding) return true;
     changed_.wait_for(lock, std::min(left, progress_interval));
   }
-  ++under_way_;
-  return true;
-}
-
-void BenchRun::give_room() {
-  const std::scoped_lock lock(mutex_);
-  --under_way_;
-  changed_.notify_all();
+  return false;
 }
 
 void BenchRun::wait_for_all() {
@@ -142,7 +142,13 @@ void BenchRun::tell_progress() {
   const Duration now = since_start();
   if (now - told_ < progress_interval) return;
   told_ = now;
-  options_.run_progress(now, options_.warm_up + options_.duration);
+  options_.run_progress(std::min(now, end()), end());
+}
+
+void BenchRun::send_next(std::unique_lock<std::mutex> lock, Duration due, Duration now) {
+  const Step step = steps_.next(inserted_.existing());
+  lock.unlock();
+  send({step, due, now});
 }
 
 void BenchRun::send(const Operation& operation) {
@@ -202,13 +208,15 @@ void BenchRun::modify(const Operation& operation, std::string value, unsigned tr
 }
 
 void BenchRun::ended(const Operation& operation, const boost::system::error_code& error) {
-  const std::scoped_lock lock(mutex_);
+  std::unique_lock lock(mutex_);
+  const Duration now = since_start();
   account_.add({.kind = operation.step.kind,
                 .due = operation.due,
                 .sent = operation.sent,
-                .ended = since_start(),
+                .ended = now,
                 .code = code_of(error)});
   if (operation.step.kind == Kind::insert) inserted_.ended(operation.step.key);
+  if (is_closed_loop() && now < end()) return send_next(std::move(lock), now, now);
   --under_way_;
   changed_.notify_all();
 }

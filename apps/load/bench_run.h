@@ -1,7 +1,7 @@
 // Runs a workload against a cluster: first the keys, then operations either at a rate, whatever the
 // cluster does (an open loop), or a fixed number at a time (a closed one).
 //
-// Thread-safety: one thread calls; load() and run() each block it until they have ended.
+// Thread-safety: one thread calls; load() and run(), once each, block it until they have ended.
 #pragma once
 #include <condition_variable>
 #include <cstdint>
@@ -66,17 +66,22 @@ class BenchRun {
     Duration sent{};
   };
 
+  bool is_closed_loop() const noexcept { return options_.rate <= 0; }
+  Duration end() const noexcept { return options_.warm_up + options_.duration; }
+  void begin_closed_loop();
+  void send_at_rate();
+  /// Sends the workload's next step, which is counted as under way already. `lock` holds mutex_.
+  void send_next(std::unique_lock<std::mutex> lock, Duration due, Duration now);
   void send(const Operation& operation);
   void modify(const Operation& operation, std::string value, unsigned tries);
   void ended(const Operation& operation, const boost::system::error_code& error);
   std::string new_value();
   Duration since_start() const { return options_.clock->now() - started_; }
-  /// When the next operation is due; closed loops: now.
+  /// Of an open loop.
   Duration due_at(std::uint64_t number) const;
   void wait_until(Duration moment);
-  /// Waits for room for one more, until `limit`; takes it if there is.
-  bool take_room(Duration limit);
-  void give_room();
+  /// False if `limit` comes before there is room for one more.
+  bool wait_for_room(std::unique_lock<std::mutex>& lock, Duration limit);
   void wait_for_all();
   void tell_progress();
 
@@ -88,6 +93,7 @@ class BenchRun {
   std::condition_variable changed_;
   std::size_t under_way_ = 0;
   Values values_;
+  Steps steps_;
   Inserted inserted_;
   Account account_;
 };
