@@ -19,6 +19,10 @@ constexpr std::array flag_sets{
     common_flags | IORING_SETUP_COOP_TASKRUN | IORING_SETUP_TASKRUN_FLAG    // Linux 6.0
 };
 
+// Linux 6.15; Debian's headers are older.
+constexpr unsigned feature_no_iowait = 1u << 17;
+constexpr unsigned enter_no_iowait = 1u << 7;
+
 std::string disabled_by_sysctl() {
   std::ifstream file("/proc/sys/kernel/io_uring_disabled");
   char value = '0';
@@ -91,11 +95,19 @@ Status Ring::enable() {
   }
   // A registered ring descriptor saves its look-up in every io_uring_enter. It belongs to the
   // thread; failing to get one costs only speed.
-  io_uring_register_ring_fd(&ring_);
+  if (io_uring_register_ring_fd(&ring_) == 1) enter_flags_ |= IORING_ENTER_REGISTERED_RING;
+  if (can_sleep_without_iowait()) enter_flags_ |= enter_no_iowait;
   return {};
 }
 
-void Ring::disable() { io_uring_unregister_ring_fd(&ring_); }
+void Ring::disable() {
+  io_uring_unregister_ring_fd(&ring_);
+  enter_flags_ = 0;
+}
+
+bool Ring::can_sleep_without_iowait() const noexcept {
+  return (ring_.features & feature_no_iowait) != 0;
+}
 
 io_uring_sqe* Ring::next_entry() {
   io_uring_sqe* entry = io_uring_get_sqe(&ring_);
@@ -128,31 +140,31 @@ void Ring::note_send(std::size_t bytes) {
   constexpr std::size_t bytes_max = 320u << 10;
   unsubmitted_bytes_ += bytes;
   if (unsubmitted_bytes_ < bytes_max) return;
-  unsubmitted_bytes_ = 0;
-  ++counters_.syscalls;
   // Not io_uring_submit(), which lets the kernel receive, too: the buffers that have just come back
   // would go to the same streams again and again, past all that wait for one.
+  enter(0, 0, nullptr);
+}
+
+void Ring::submit_and_wait(Duration limit) {
+  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(limit);
+  const __kernel_timespec timeout{.tv_sec = seconds.count(), .tv_nsec = (limit - seconds).count()};
+  io_uring_getevents_arg argument{};
+  if (limit != Duration::max()) argument.ts = reinterpret_cast<std::uintptr_t>(&timeout);
+  enter(1, IORING_ENTER_GETEVENTS | IORING_ENTER_EXT_ARG, &argument);
+  collect_rest();
+}
+
+/// Submits, with flags that liburing 2.3 has no way to pass. The result is of no interest: ETIME
+/// and EINTR are ordinary ends of a sleep, and what the kernel does not take stays queued.
+void Ring::enter(unsigned completions_min, unsigned flags, io_uring_getevents_arg* argument) {
+  unsubmitted_bytes_ = 0;
+  ++counters_.syscalls;
   io_uring_sq& queue = ring_.sq;
   queue.sqe_head = queue.sqe_tail;
   io_uring_smp_store_release(queue.ktail, queue.sqe_tail);
-  // What it does not take stays queued.
-  io_uring_enter(static_cast<unsigned>(ring_.ring_fd), io_uring_sq_ready(&ring_), 0, 0, nullptr);
-}
-
-// The results of the two calls below are of no interest: ETIME and EINTR are ordinary ends of a
-// sleep, and after EAGAIN or EBUSY the entries stay queued for the next turn.
-void Ring::submit_and_wait(Duration limit) {
-  unsubmitted_bytes_ = 0;
-  ++counters_.syscalls;
-  io_uring_cqe* first = nullptr;
-  if (limit == Duration::max()) {
-    io_uring_submit_and_wait(&ring_, 1);
-  } else {
-    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(limit);
-    __kernel_timespec timeout{.tv_sec = seconds.count(), .tv_nsec = (limit - seconds).count()};
-    io_uring_submit_and_wait_timeout(&ring_, &first, 1, &timeout, nullptr);
-  }
-  collect_rest();
+  io_uring_enter2(static_cast<unsigned>(ring_.enter_ring_fd), io_uring_sq_ready(&ring_),
+                  completions_min, flags | enter_flags_, reinterpret_cast<sigset_t*>(argument),
+                  argument != nullptr ? sizeof *argument : 0);
 }
 
 /// A kernel that was asked for one completion posts little more (Linux 6.13 and newer), though much
@@ -171,11 +183,7 @@ void Ring::collect_rest() {
   }
 }
 
-void Ring::submit_and_poll() {
-  unsubmitted_bytes_ = 0;
-  ++counters_.syscalls;
-  io_uring_submit_and_get_events(&ring_);
-}
+void Ring::submit_and_poll() { enter(0, IORING_ENTER_GETEVENTS, nullptr); }
 
 void Ring::reap(CallbackClock& clock) {
   constexpr unsigned batch_max = 128;

@@ -78,6 +78,9 @@ class Ring {
   /// Operations whose last completion has not been reaped.
   std::size_t in_flight() const noexcept { return in_flight_; }
   io_uring* raw() noexcept { return &ring_; }
+  /// Otherwise the kernel may count a loop that sleeps as waiting for a disk (iowait, I/O
+  /// pressure).
+  bool can_sleep_without_iowait() const noexcept;
   bool deferred_task_run() const noexcept {
     return (ring_.flags & IORING_SETUP_DEFER_TASKRUN) != 0;
   }
@@ -90,6 +93,7 @@ class Ring {
   };
 
   explicit Ring(Counters& counters) : counters_(counters) {}
+  void enter(unsigned completions_min, unsigned flags, io_uring_getevents_arg* argument);
   void hand_out(const io_uring_cqe& completion, CallbackClock& clock);
   void hand_out_preferred(unsigned count, CallbackClock& clock);
   void collect_failures();
@@ -97,6 +101,7 @@ class Ring {
 
   Counters& counters_;
   io_uring ring_{};
+  unsigned enter_flags_ = 0;
   std::size_t in_flight_ = 0;
   std::size_t unsubmitted_bytes_ = 0;
   Unanswered unanswered_;
