@@ -28,7 +28,7 @@ TEST_P(Conformance, PostedTasksRunLaterAndInOrder) {
   EXPECT_TRUE(std::is_sorted(order.begin(), order.end()));
 }
 
-TEST_P(Conformance, ATaskThatPostsItselfLeavesRoomForOthers) {
+TEST_P(Conformance, ATimerThatSetsItselfAgainLeavesRoomForOthers) {
   bool stop = false;
   bool timer = false;
   std::function<void()> spin;

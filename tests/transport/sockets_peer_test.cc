@@ -32,6 +32,21 @@ TEST_P(SocketConformance, EverythingMayBeUsedBeforeTheLoopRuns) {
   EXPECT_TRUE(scene.wait([&] { return client.received == "early" && order.size() == 3; }));
 }
 
+// Not for the simulator, where no time passes while there are tasks.
+TEST_P(SocketConformance, ATaskThatPostsItselfLeavesRoomForTimersAndSockets) {
+  bool timer = false;
+  std::function<void()> spin;
+  Scene scene(GetParam());
+  Recorder& client = scene.connect(scene.listen_echo());
+  spin = [&] { scene.loop().post(spin); };
+  scene.run([&] {
+    spin();
+    client.send("through");
+    scene.loop().schedule_after(milliseconds(1), [&] { timer = true; });
+  });
+  EXPECT_TRUE(scene.wait([&] { return timer && client.received == "through"; }));
+}
+
 TEST_P(SocketConformance, TasksPostedFromManyThreadsAllRunAndKeepEachThreadsOrder) {
   constexpr int threads = 4;
   constexpr int tasks = 5000;
