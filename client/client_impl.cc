@@ -14,7 +14,7 @@ namespace {
 constexpr std::uint32_t status_reply_bytes = 4u << 20;
 
 std::unique_ptr<transport::asio::AsioTransport> make_transport(const ClientImpl::Strand& strand) {
-  auto transport = transport::asio::AsioTransport::create(boost::asio::any_io_executor(strand));
+  auto transport = transport::asio::AsioTransport::create_on_strand(strand);
   if (!transport) {
     throw boost::system::system_error(to_error_code(transport.error().code),
                                       transport.error().detail);

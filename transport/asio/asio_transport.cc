@@ -16,22 +16,31 @@ namespace grey::transport::asio {
 
 Result<std::unique_ptr<AsioTransport>> AsioTransport::create() try {
   auto context = std::make_unique<boost::asio::io_context>(1);  // a hint: one thread runs it
-  auto executor = context->get_executor();
-  return std::unique_ptr<AsioTransport>(new AsioTransport(std::move(context), executor));
+  auto loop = std::make_shared<Loop>(context->get_executor(), std::nullopt);
+  return std::unique_ptr<AsioTransport>(new AsioTransport(std::move(context), std::move(loop)));
 } catch (const boost::system::system_error& error) {
   return fail(ErrorCode::transport_io, error.what());
 }
 
 Result<std::unique_ptr<AsioTransport>> AsioTransport::create(
     boost::asio::any_io_executor executor) try {
-  return std::unique_ptr<AsioTransport>(new AsioTransport(nullptr, std::move(executor)));
+  auto loop = std::make_shared<Loop>(std::move(executor), std::nullopt);
+  return std::unique_ptr<AsioTransport>(new AsioTransport(nullptr, std::move(loop)));
+} catch (const boost::system::system_error& error) {
+  return fail(ErrorCode::transport_io, error.what());
+}
+
+Result<std::unique_ptr<AsioTransport>> AsioTransport::create_on_strand(
+    const Loop::Strand& strand) try {
+  auto loop = std::make_shared<Loop>(strand.get_inner_executor(), strand);
+  return std::unique_ptr<AsioTransport>(new AsioTransport(nullptr, std::move(loop)));
 } catch (const boost::system::system_error& error) {
   return fail(ErrorCode::transport_io, error.what());
 }
 
 AsioTransport::AsioTransport(std::unique_ptr<boost::asio::io_context> context,
-                             boost::asio::any_io_executor executor)
-    : own_context_(std::move(context)), loop_(std::make_shared<Loop>(std::move(executor))) {}
+                             std::shared_ptr<Loop> loop)
+    : own_context_(std::move(context)), loop_(std::move(loop)) {}
 
 AsioTransport::~AsioTransport() {
   loop_->shut_down();

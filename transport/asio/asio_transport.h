@@ -2,6 +2,7 @@
 // programs that have an io_context of their own, such as those that use the client library.
 #pragma once
 #include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/strand.hpp>
 #include <memory>
 
 #include "base/error.h"
@@ -24,6 +25,9 @@ class AsioTransport final : public RunnableTransport {
   /// one. The executor must not run two handlers at once: an io_context that one thread runs, or a
   /// strand. The context may end before or after the transport; neither while the other is in use.
   static Result<std::unique_ptr<AsioTransport>> create(boost::asio::any_io_executor executor);
+  /// The same on a strand of this type, with less work for each callback.
+  static Result<std::unique_ptr<AsioTransport>> create_on_strand(
+      const boost::asio::strand<boost::asio::any_io_executor>& strand);
   ~AsioTransport() override;
   AsioTransport(const AsioTransport&) = delete;
   AsioTransport& operator=(const AsioTransport&) = delete;
@@ -48,8 +52,7 @@ class AsioTransport final : public RunnableTransport {
   void stop() override;
 
  private:
-  AsioTransport(std::unique_ptr<boost::asio::io_context> context,
-                boost::asio::any_io_executor executor);
+  AsioTransport(std::unique_ptr<boost::asio::io_context> context, std::shared_ptr<Loop> loop);
 
   std::unique_ptr<boost::asio::io_context> own_context_;  // null on an executor of the program's
   std::shared_ptr<Loop> loop_;

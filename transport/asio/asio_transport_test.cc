@@ -145,10 +145,12 @@ TEST(AsioTransport, MayOutliveItsContextsLastRun) {
   context.reset();  // destroys the handlers unrun
 }
 
-TEST(AsioTransport, RunsOnAStrandOfSeveralThreads) {
+void play_on_three_threads(bool is_known_as_strand) {
   boost::asio::io_context context;
-  auto strand = boost::asio::make_strand(context);
-  auto loop = std::move(*AsioTransport::create(strand));
+  const auto strand =
+      boost::asio::make_strand(boost::asio::any_io_executor(context.get_executor()));
+  auto loop = std::move(*(is_known_as_strand ? AsioTransport::create_on_strand(strand)
+                                             : AsioTransport::create(strand)));
   std::unique_ptr<PingPong> game;
   loop->post_from_any_thread([&] {
     game = std::make_unique<PingPong>(*loop, 200'000);
@@ -166,6 +168,10 @@ TEST(AsioTransport, RunsOnAStrandOfSeveralThreads) {
   EXPECT_EQ(game->rounds(), 200u);
   game.reset();
 }
+
+TEST(AsioTransport, RunsOnAStrandOfSeveralThreads) { play_on_three_threads(false); }
+
+TEST(AsioTransport, RunsOnAStrandThatItKnowsAsOne) { play_on_three_threads(true); }
 
 TEST(AsioTransport, TasksFollowOneAnotherInOneHandlerButNotForEver) {
   boost::asio::io_context context;

@@ -37,7 +37,7 @@ void Connection::resume_receive() {
 void Connection::wait_readable() {
   if (paused_ || end_received_ || std::exchange(waiting_readable_, true)) return;
   socket_.async_wait(net::socket_base::wait_read,
-                     loop_->pooled([self = shared_from_this()](const error_code&) {
+                     loop_->on_loop([self = shared_from_this()](const error_code&) {
                        self->waiting_readable_ = false;
                        if (self->is_live()) self->on_readable();
                      }));
@@ -117,7 +117,7 @@ void Connection::advance(std::size_t bytes) {
 void Connection::wait_writable() {
   if (std::exchange(waiting_writable_, true)) return;
   socket_.async_wait(net::socket_base::wait_write,
-                     loop_->pooled([self = shared_from_this()](const error_code&) {
+                     loop_->on_loop([self = shared_from_this()](const error_code&) {
                        self->waiting_writable_ = false;
                        if (self->is_live()) self->write();
                      }));

@@ -20,7 +20,7 @@ void Connector::begin(const Endpoint& endpoint, MonotonicTime deadline) {
     self->deadline_ = 0;
     self->finish(fail(ErrorCode::connect_timeout, self->endpoint_.to_string()));
   });
-  socket_.async_connect(*address, loop_->pooled([self = shared_from_this()](const error_code& e) {
+  socket_.async_connect(*address, loop_->on_loop([self = shared_from_this()](const error_code& e) {
     if (self->done_ && !self->loop_->is_dead()) self->on_connect(e);
   }));
 }

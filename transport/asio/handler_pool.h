@@ -74,4 +74,14 @@ class PoolAllocator {
   HandlerPool* pool_;
 };
 
+/// A handler whose operation lives in a pool. Not bind_allocator(), which seems to Asio to have an
+/// executor of its own: what is posted would pass two.
+template <typename Handler>
+struct Pooled : Handler {
+  using allocator_type = PoolAllocator<void>;
+  allocator_type get_allocator() const noexcept { return allocator; }
+
+  allocator_type allocator;
+};
+
 }  // namespace grey::transport::asio

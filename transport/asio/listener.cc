@@ -59,7 +59,7 @@ void Acceptor::close() {
 
 void Acceptor::wait() {
   acceptor_.async_wait(net::socket_base::wait_read,
-                       loop_->pooled([self = shared_from_this()](const error_code&) {
+                       loop_->on_loop([self = shared_from_this()](const error_code&) {
                          if (self->on_accept_ && !self->loop_->is_dead()) self->on_ready();
                        }));
 }

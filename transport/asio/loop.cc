@@ -11,7 +11,24 @@ constexpr Duration arm_max = std::chrono::hours(1);
 // Rounds of posted tasks in one handler.
 constexpr int rounds_max = 8;
 
+std::optional<Loop::Strand> never_blocking(const std::optional<Loop::Strand>& strand) {
+  if (!strand) return std::nullopt;
+  return boost::asio::require(*strand, boost::asio::execution::blocking.never);
+}
+
 }  // namespace
+
+Loop::Loop(boost::asio::any_io_executor executor, std::optional<Strand> strand)
+    : executor_(std::move(executor)),
+      strand_(std::move(strand)),
+      strand_later_(never_blocking(strand_)),
+      timer_(executor_) {}
+
+void Loop::call_later(void (Loop::*member)()) {
+  auto call = [self = shared_from_this(), member] { (*self.*member)(); };
+  if (strand_later_) return strand_later_->execute(std::move(call));
+  boost::asio::post(executor_, pooled(std::move(call)));
+}
 
 void Loop::post(Task task) {
   if (dead_) return;
@@ -26,7 +43,7 @@ void Loop::post_after_poll(Task task) {
 
 void Loop::drain_soon() {
   if (std::exchange(drain_pending_, true)) return;
-  boost::asio::post(executor_, pooled([self = shared_from_this()] { self->drain_posted(); }));
+  call_later(&Loop::drain_posted);
 }
 
 // What these tasks post follows at once, since each way through a strand costs more than most of
@@ -51,7 +68,7 @@ void Loop::post_from_any_thread(Task task) {
     inbox_.push_back(std::move(task));
     if (inbox_.size() > 1) return;  // the loop has been woken and has not come yet
   }
-  boost::asio::post(executor_, pooled([self = shared_from_this()] { self->drain_inbox(); }));
+  call_later(&Loop::drain_inbox);
 }
 
 void Loop::drain_inbox() {
@@ -77,7 +94,7 @@ void Loop::arm_timer() {
   armed_for_ = std::min(timers_.top_time(), clock_.now() + arm_max);
   // Asio's clock is the one behind ours. Setting it aborts the wait before it, if there is one.
   timer_.expires_at(std::chrono::steady_clock::time_point(armed_for_.time_since_epoch()));
-  timer_.async_wait(pooled([self = shared_from_this()](const boost::system::error_code& error) {
+  timer_.async_wait(on_loop([self = shared_from_this()](const boost::system::error_code& error) {
     if (!error && !self->dead_) self->run_timers();
   }));
 }

@@ -4,10 +4,11 @@
 #pragma once
 #include <array>
 #include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/bind_allocator.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/strand.hpp>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "base/clock.h"
@@ -21,9 +22,12 @@ namespace grey::transport::asio {
 
 class Loop : public std::enable_shared_from_this<Loop> {
  public:
-  explicit Loop(boost::asio::any_io_executor executor)
-      : executor_(std::move(executor)), timer_(executor_) {}
+  using Strand = boost::asio::strand<boost::asio::any_io_executor>;
 
+  /// With a strand, `executor` is the one below it.
+  Loop(boost::asio::any_io_executor executor, std::optional<Strand> strand);
+
+  /// For sockets and timers. Their handlers must come from on_loop().
   const boost::asio::any_io_executor& executor() const noexcept { return executor_; }
   const SystemClock& clock() const noexcept { return clock_; }
 
@@ -42,13 +46,22 @@ class Loop : public std::enable_shared_from_this<Loop> {
   /// Where streams receive into, one at a time.
   std::array<char, 64 * 1024>& receive_buffer() noexcept { return receive_buffer_; }
 
-  /// The handler with the pool's memory behind it.
+  /// A handler for an operation of Asio's, which calls `handler` where the loop's callbacks run.
   template <typename Handler>
-  auto pooled(Handler handler) {
-    return boost::asio::bind_allocator(PoolAllocator<void>(pool_), std::move(handler));
+  auto on_loop(Handler handler) {
+    return pooled([self = shared_from_this(),
+                   handler = std::move(handler)](const boost::system::error_code& error) mutable {
+      if (!self->strand_) return handler(error);
+      self->strand_->execute([handler = std::move(handler), error]() mutable { handler(error); });
+    });
   }
 
  private:
+  template <typename Handler>
+  Pooled<Handler> pooled(Handler handler) {
+    return {std::move(handler), PoolAllocator<void>(pool_)};
+  }
+  void call_later(void (Loop::*member)());
   void drain_soon();
   void drain_posted();
   void drain_inbox();
@@ -58,6 +71,10 @@ class Loop : public std::enable_shared_from_this<Loop> {
   HandlerPool pool_;  // outlives what is allocated from it
   const SystemClock clock_;
   const boost::asio::any_io_executor executor_;
+  // Sockets and timers do not have it as their executor: it is too large for an any_io_executor,
+  // which would allocate for each of the copies that an operation makes.
+  const std::optional<Strand> strand_;
+  const std::optional<Strand> strand_later_;  // the same, but never runs anything at once
   bool dead_ = false;
   TransportCounters counters_;
 
