@@ -55,6 +55,7 @@ void ClusterMap::candidates(cluster::RangeId range, MonotonicTime now,
                             std::vector<NodeId>& out) const {
   out.clear();
   if (!ring_) return;
+  out.reserve(nodes_.size());
   const auto replicas = ring_->homes_of(range);
   for (const bool suspect : {false, true}) {
     for (const NodeId node : replicas) {

@@ -181,16 +181,17 @@ void OperationTable::start(std::uint64_t id, OperationType type, Bytes key, Mono
   auto running =
       std::make_unique<Running>(type, std::move(key), options, static_cast<Guide&>(*this), question,
                                 std::move(payload), std::move(done));
-  running->began = transport_.now();
+  const MonotonicTime now = transport_.now();
+  running->began = now;
   Flow& flow = running->flow;
   counters_.operations.add();
   retries_.on_call();
   running_.emplace(id, std::move(running));
-  carry_out(id, flow.start(transport_.now(), deadline));
+  carry_out(id, flow.start(now, deadline), now);
 }
 
 // Until the operation waits for something or is over.
-void OperationTable::carry_out(std::uint64_t id, Action action) {
+void OperationTable::carry_out(std::uint64_t id, Action action, MonotonicTime now) {
   Running& running = *running_.at(id);
   for (;;) {
     if (action.refresh) links_.refresh();
@@ -203,15 +204,16 @@ void OperationTable::carry_out(std::uint64_t id, Action action) {
         running.timer = transport_.schedule_at(action.at, [this, id] { wake(id); });
         return;
       case Action::Kind::send:
-        if (send(id, running, action)) return;
-        action = running.flow.on_reply({.end = {ErrorCode::connection_refused, false, false}},
-                                       transport_.now());
+        if (send(id, running, action, now)) return;
+        action = running.flow.on_reply({.end = {ErrorCode::connection_refused, false, false}}, now);
     }
   }
 }
 
-bool OperationTable::send(std::uint64_t id, Running& running, const Action& action) {
+bool OperationTable::send(std::uint64_t id, Running& running, const Action& action,
+                          MonotonicTime now) {
   running.asked = action;
+  running.asked_at = now;
   ++running.attempts;
   if (!call(id, running, 0, action.node)) return false;
   if (action.attempt == AttemptKind::resolve) counters_.resolves.add();
@@ -235,7 +237,7 @@ bool OperationTable::call(std::uint64_t id, Running& running, std::size_t which,
   const Action& action = running.asked;
   head_.clear();
   const bool with_value = encode_request(running.flow, running.payload, action,
-                                         transport_.now() - running.began, head_) &&
+                                         running.asked_at - running.began, head_) &&
                           !running.payload.value.empty();
   protocol::Body body{.head = head_, .value = {}};
   if (with_value) body.value = running.payload.value;
@@ -256,10 +258,9 @@ bool OperationTable::call(std::uint64_t id, Running& running, std::size_t which,
 // answer counts. Never a write: only gets may be done twice.
 void OperationTable::arm_hedge(std::uint64_t id, Running& running) {
   hedges_.on_get();
-  running.asked_at = transport_.now();
   const std::optional<Duration> delay = hedges_.delay();
   if (!delay || running.asked_at + *delay >= running.asked.at) return;
-  running.timer = transport_.schedule_after(*delay, [this, id] { hedge(id); });
+  running.timer = transport_.schedule_at(running.asked_at + *delay, [this, id] { hedge(id); });
 }
 
 void OperationTable::hedge(std::uint64_t id) {
@@ -300,16 +301,17 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
     withdraw(running, 1 - which);
   }
   transport_.cancel(std::exchange(running.timer, 0));
-  note_latency(running, which, reply);
+  const MonotonicTime now = transport_.now();
+  note_latency(running, which, reply, now);
   const FlowReply read = read_reply(running, reply);
-  carry_out(id, running.flow.on_reply(read, transport_.now()));
+  carry_out(id, running.flow.on_reply(read, now), now);
 }
 
 void OperationTable::note_latency(const Running& running, std::size_t which,
-                                  const rpc::Reply& reply) {
+                                  const rpc::Reply& reply, MonotonicTime now) {
   if (!is_quick_read(running) || !reply.answered) return;
   if (reply.code != ErrorCode::ok && reply.code != ErrorCode::not_found) return;
-  hedges_.on_answer(transport_.now() - running.asked_at);
+  hedges_.on_answer(now - running.asked_at);
   if (which == 1) counters_.hedges_won.add();
 }
 
@@ -386,7 +388,8 @@ void OperationTable::wake(std::uint64_t id) {
   Running& running = *running_.at(id);
   running.timer = 0;
   running.waits_for_node = false;
-  carry_out(id, running.flow.on_wake(transport_.now()));
+  const MonotonicTime now = transport_.now();
+  carry_out(id, running.flow.on_wake(now), now);
 }
 
 void OperationTable::wake_all_for_nodes() {
@@ -415,7 +418,8 @@ bool OperationTable::cancel(std::uint64_t id) {
   Running& running = *found->second;
   const std::array<Running::Call, 2> calls = running.calls;
   transport_.cancel(std::exchange(running.timer, 0));
-  carry_out(id, running.flow.cancel(transport_.now()));
+  const MonotonicTime now = transport_.now();
+  carry_out(id, running.flow.cancel(now), now);
   // The last of the calls to end says what became of the operation.
   for (const Running::Call& call : calls) {
     rpc::Channel* channel = call.out ? links_.channel(call.link) : nullptr;
@@ -458,10 +462,8 @@ void OperationTable::shut_down() {
   std::vector<std::uint64_t> ids;
   for (const auto& [id, running] : running_) ids.push_back(id);
   std::sort(ids.begin(), ids.end());
-  for (const std::uint64_t id : ids) {
-    Running& running = *running_.at(id);
-    carry_out(id, running.flow.cancel(transport_.now()));
-  }
+  const MonotonicTime now = transport_.now();
+  for (const std::uint64_t id : ids) carry_out(id, running_.at(id)->flow.cancel(now), now);
   closed_ = true;
   links_.stop();
   GREY_CHECK(running_.empty());

@@ -92,14 +92,15 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
 
   FlowReply read_reply(Running& running, const rpc::Reply& reply);
   void note_node(NodeId node, const rpc::Reply& reply);
-  void carry_out(std::uint64_t id, Action action);
-  bool send(std::uint64_t id, Running& running, const Action& action);
+  void carry_out(std::uint64_t id, Action action, MonotonicTime now);
+  bool send(std::uint64_t id, Running& running, const Action& action, MonotonicTime now);
   bool call(std::uint64_t id, Running& running, std::size_t which, NodeId node);
   static bool is_quick_read(const Running& running) noexcept;
   void withdraw(Running& running, std::size_t which);
   void arm_hedge(std::uint64_t id, Running& running);
   void hedge(std::uint64_t id);
-  void note_latency(const Running& running, std::size_t which, const rpc::Reply& reply);
+  void note_latency(const Running& running, std::size_t which, const rpc::Reply& reply,
+                    MonotonicTime now);
   void wake(std::uint64_t id);
   void wake_all_for_nodes();
   void finish(std::uint64_t id);
