@@ -118,7 +118,9 @@ class Cluster:
         return path
 
     def environment(self, **more):
-        return harness.clean_environment(self.directory, **more)
+        # AddressSanitizer keeps 256 MiB of what was freed, which a Watch would take for a leak.
+        sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=8"
+        return harness.clean_environment(self.directory, ASAN_OPTIONS=sanitizer, **more)
 
     @property
     def endpoints(self):
