@@ -6,8 +6,6 @@ namespace grey::protocol::fields {
 
 namespace {
 
-constexpr std::uint64_t max_u32 = 0xffffffff;
-
 ByteView read_limited(Reader& in, std::size_t size_max, ErrorCode too_large) noexcept {
   const ByteView bytes = in.read_bin();
   if (bytes.size() <= size_max) return bytes;
@@ -69,7 +67,7 @@ WireBallot read_ballot(Reader& in) noexcept {
   WireBallot b;
   b.epoch = in.read_uint();
   b.round = in.read_uint(limit::round_end - 1);
-  b.node = static_cast<NodeId>(in.read_uint(max_u32));
+  b.node = static_cast<NodeId>(in.read_uint(UINT32_MAX));
   b.incarnation = in.read_uint();
   b.sequence = in.read_uint();
   array.close();

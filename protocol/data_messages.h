@@ -19,6 +19,7 @@
 #include "base/bytes.h"
 #include "base/error.h"
 #include "base/ids.h"
+#include "protocol/messages.h"
 
 namespace grey::protocol {
 
@@ -37,6 +38,8 @@ inline constexpr std::uint32_t first_of_nodes = 64;
 
 namespace limit {
 inline constexpr std::size_t key_bytes = 4096;
+/// Of a key as nodes name it to one another: the tenant's length, the tenant and the key.
+inline constexpr std::size_t full_name_bytes = 1 + tenant_bytes + key_bytes;
 inline constexpr std::size_t value_bytes = 64u << 20;
 inline constexpr std::size_t value_bytes_default = 1u << 20;
 /// What a data body may need besides key and values, at most.

@@ -9,9 +9,8 @@ namespace {
 
 using namespace fields;
 
-constexpr std::uint32_t reply_fields = 7;
+constexpr std::uint32_t explanation_fields = 7;
 constexpr std::uint32_t replica_fields = 10;
-constexpr std::uint64_t max_u32 = 0xffffffff;
 
 constexpr msgpack::Limits reply_limits{.depth_max = 8,
                                        .elements_max = 4096,
@@ -37,7 +36,7 @@ void write_replica(Writer& out, const ExplainedReplica& replica) {
 ExplainedReplica read_replica(Reader& in) noexcept {
   Array array(in, replica_fields);
   ExplainedReplica replica;
-  replica.node = static_cast<NodeId>(in.read_uint(max_u32));
+  replica.node = static_cast<NodeId>(in.read_uint(UINT32_MAX));
   // A state of a later version is one that this one cannot name: no vote that it knows of.
   const std::uint64_t state = in.read_uint();
   replica.state = static_cast<HeldState>(
@@ -73,7 +72,7 @@ ErrorCode decode(ByteView bytes, const DataLimits& limits, ExplainRequest& out) 
 
 void encode(const ExplainReply& reply, Bytes& bytes) {
   Writer out(bytes);
-  out.array(1).array(reply_fields);
+  out.array(1).array(explanation_fields);
   write_hint(out, {reply.round_seen, std::nullopt});
   out.uint(reply.token).array(2).uint(reply.range_begin).uint(reply.range_end);
   out.uint(reply.home).uint(static_cast<std::uint8_t>(reply.outlook)).str(cut(reply.sentence));
@@ -84,14 +83,14 @@ void encode(const ExplainReply& reply, Bytes& bytes) {
 ErrorCode decode(ByteView bytes, ExplainReply& out) {
   out = {};
   Reader in(bytes, reply_limits);
-  OpenBody body(in, 1, reply_fields);
+  OpenBody body(in, 1, explanation_fields);
   out.round_seen = read_hint(in).round_seen;
   out.token = in.read_uint();
   Array range(in, 2);
   out.range_begin = in.read_uint();
   out.range_end = in.read_uint();
   range.close();
-  out.home = static_cast<NodeId>(in.read_uint(max_u32));
+  out.home = static_cast<NodeId>(in.read_uint(UINT32_MAX));
   out.outlook =
       static_cast<WireOutlook>(in.read_uint(static_cast<std::uint8_t>(WireOutlook::no_quorum)));
   out.sentence = in.read_str();

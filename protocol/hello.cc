@@ -12,7 +12,6 @@ constexpr std::uint32_t hello_elements = 20;
 constexpr std::uint32_t hello_elements_with_nonce = 21;
 constexpr std::uint32_t hello_elements_known = 23;
 constexpr std::uint64_t max_u16 = 0xffff;
-constexpr std::uint64_t max_u32 = 0xffffffff;
 
 template <typename T>
 T read_as(msgpack::Reader& in, std::uint64_t max) noexcept {
@@ -31,17 +30,17 @@ Result<Hello> decode_hello(ByteView payload, Kind expected, const msgpack::Limit
   hello.version_max = read_as<std::uint16_t>(in, max_u16);
   hello.cluster_id = in.read_str(limit::cluster_id_bytes);
   const std::uint64_t role = in.read_uint();
-  hello.node_id = read_as<NodeId>(in, max_u32);
+  hello.node_id = read_as<NodeId>(in, UINT32_MAX);
   const ByteView client = in.read_bin_exactly(16);
   hello.incarnation = in.read_uint();
-  hello.target = read_as<NodeId>(in, max_u32);
+  hello.target = read_as<NodeId>(in, UINT32_MAX);
   hello.topology_hash = in.read_uint();
   const std::uint64_t lane = in.read_uint();
   hello.shard = read_as<std::uint16_t>(in, max_u16);
   hello.shard_count = read_as<std::uint16_t>(in, max_u16);
   hello.features = in.read_uint();
   const std::uint64_t encryption = in.read_uint();
-  hello.payload_bytes_max = read_as<std::uint32_t>(in, max_u32);
+  hello.payload_bytes_max = read_as<std::uint32_t>(in, UINT32_MAX);
   hello.message_bytes_max = in.read_uint();
   hello.credit_bytes = in.read_uint();
   hello.credit_messages = in.read_uint();
@@ -56,7 +55,7 @@ Result<Hello> decode_hello(ByteView payload, Kind expected, const msgpack::Limit
     hello.target_process.nonce = in.read_uint();
     read = hello_elements_known;
   }
-  for (std::uint32_t i = read; i < count && in.ok(); ++i) in.skip();
+  in.skip_rest(count, read);
   if (!in.ok() || !in.at_end()) {
     return fail(ErrorCode::bad_handshake, "handshake message is malformed");
   }

@@ -25,10 +25,6 @@ constexpr msgpack::Limits limits_of_reply{.depth_max = 8,
                                           .str_bytes_max = 255,
                                           .bin_bytes_max = ~0u};
 
-void skip_rest(Reader& in, std::uint32_t present, std::uint32_t known) noexcept {
-  for (std::uint32_t i = known; i < present && in.ok(); ++i) in.skip();
-}
-
 void write_bound(Writer& out, const std::optional<ByteView>& bound) {
   if (bound) {
     out.bin(*bound);
@@ -56,7 +52,7 @@ ListEntry read_entry(Reader& in) noexcept {
   entry.key = in.read_bin();
   entry.version = read_id(in);
   entry.value = read_bound(in);
-  skip_rest(in, fields, entry_fields);
+  in.skip_rest(fields, entry_fields);
   if (in.ok() && entry.key.empty()) in.reject();
   return entry;
 }
@@ -79,8 +75,8 @@ ErrorCode decode(ByteView body, const DataLimits& limits, ListRequest& out) noex
   out.keys_max = in.read_uint();
   const std::uint64_t flags = in.read_uint(flag_values);
   out.with_values = flags == flag_values;
-  skip_rest(in, fields, request_fields);
-  skip_rest(in, parts, 1);
+  in.skip_rest(fields, request_fields);
+  in.skip_rest(parts, 1);
   if (out.keys_max == 0) in.reject();
   if (const ErrorCode error = finish(in, ErrorCode::bad_request); error != ErrorCode::ok) {
     return error;
@@ -110,14 +106,14 @@ ErrorCode decode(ByteView body, const DataLimits& limits, ListReply& out) {
   const std::uint32_t fields = in.read_array_at_least(reply_fields);
   const std::uint32_t hint = in.read_array_at_least(hint_fields);
   out.round_seen = in.read_uint(limit::round_end - 1);
-  skip_rest(in, hint, 1);
+  in.skip_rest(hint, 1);
   const std::uint32_t entries = in.read_array();
   if (entries > limit::list_keys) in.reject();
   if (in.ok()) out.entries.reserve(entries);
   for (std::uint32_t i = 0; i < entries && in.ok(); ++i) out.entries.push_back(read_entry(in));
   out.continuation = read_bound(in);
-  skip_rest(in, fields, reply_fields);
-  skip_rest(in, parts, 1);
+  in.skip_rest(fields, reply_fields);
+  in.skip_rest(parts, 1);
   const ErrorCode error = finish(in, ErrorCode::bad_envelope);
   if (error != ErrorCode::ok) return error;
   if (is_too_large(out.continuation, limits.key_bytes_max)) return ErrorCode::bad_envelope;

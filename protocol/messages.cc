@@ -64,7 +64,7 @@ ErrorCode read_trace(Reader& in, TraceContext& out) noexcept {
   out.span_id = in.read_uint();
   out.parent_span_id = in.read_uint();
   out.baggage = read_baggage(in);
-  for (std::uint32_t i = 4; i < count && in.ok(); ++i) in.skip();
+  in.skip_rest(count, 4);
   if (!in.ok()) return in.error();
   if (!out) return ErrorCode::bad_envelope;  // a trace id of zero names no trace
   if (out.baggage.size() > limit::baggage_bytes) return ErrorCode::envelope_value_too_large;
@@ -77,7 +77,7 @@ ErrorCode read_idempotency(Reader& in, OperationId& out) noexcept {
   const std::uint32_t count = in.read_array_at_least(2);
   const ByteView id = in.read_bin_exactly(16);
   out.sequence = in.read_uint();
-  for (std::uint32_t i = 2; i < count && in.ok(); ++i) in.skip();
+  in.skip_rest(count, 2);
   if (!in.ok()) return in.error();
   out.client = {load_be<std::uint64_t>(id.data()), load_be<std::uint64_t>(id.data() + 8)};
   return out ? ErrorCode::ok : ErrorCode::bad_envelope;  // all zero names no operation

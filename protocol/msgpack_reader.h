@@ -105,6 +105,11 @@ class Reader {
   }
   /// Passes over one whole value, however nested, and returns its bytes.
   ByteView skip() noexcept;
+  /// Of an array of `present` elements, passes over those behind the first `known`, which have been
+  /// read: what a newer version has added.
+  void skip_rest(std::uint32_t present, std::uint32_t known) noexcept {
+    for (std::uint32_t i = known; i < present && ok(); ++i) skip();
+  }
 
   /// Makes the reader fail, for a decoder that does not like a value it has read.
   void reject(ErrorCode code = ErrorCode::bad_envelope) noexcept { set_error(code); }

@@ -5,10 +5,10 @@
 namespace grey::protocol {
 namespace {
 // Between frames each buffer keeps at most this much memory.
-constexpr std::size_t idle_capacity_max = 64 << 10;
+constexpr std::size_t idle_buffer_bytes_max = 64 << 10;
 
 void trim(Bytes& bytes) {
-  if (bytes.capacity() > idle_capacity_max) Bytes().swap(bytes);
+  if (bytes.capacity() > idle_buffer_bytes_max) Bytes().swap(bytes);
 }
 }  // namespace
 

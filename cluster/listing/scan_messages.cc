@@ -30,10 +30,6 @@ constexpr msgpack::Limits limits_of_answer{.depth_max = 6,
                                            .str_bytes_max = 255,
                                            .bin_bytes_max = ~0u};
 
-void skip_rest(Reader& in, std::uint32_t present, std::uint32_t known) {
-  for (std::uint32_t i = known; i < present && in.ok(); ++i) in.skip();
-}
-
 std::optional<Bytes> read_bound(Reader& in, std::size_t size_max) {
   if (in.try_nil()) return std::nullopt;
   return Bytes(in.read_bin(size_max));
@@ -72,7 +68,7 @@ NameEntry read_name(Reader& in) {
   (void)take_ballot(ballot, entry.ballot);
   entry.operation.client = {load_be<std::uint64_t>(id.data()),
                             load_be<std::uint64_t>(id.data() + 8)};
-  skip_rest(in, fields, name_fields);
+  in.skip_rest(fields, name_fields);
   return entry;
 }
 
@@ -110,8 +106,8 @@ Result<ScanRequest> decode_scan_request(ByteView body, const protocol::DataLimit
   request.after = read_bound(in, limits.key_bytes_max);
   const std::uint64_t names = in.read_uint();
   const std::uint64_t bytes = in.read_uint();
-  skip_rest(in, fields, request_fields);
-  skip_rest(in, parts, 1);
+  in.skip_rest(fields, request_fields);
+  in.skip_rest(parts, 1);
   if (request.tenant.empty()) in.reject();
   if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_request, "malformed scan request");
   request.names_max = std::clamp<std::uint64_t>(names, 1, scan_limit::names_max);
@@ -139,8 +135,8 @@ Result<NamePage> decode_scan_answer(ByteView body, const ScanRequest& request) {
   const std::uint32_t names = in.read_array();
   if (names > request.names_max) in.reject();
   for (std::uint32_t i = 0; i < names && in.ok(); ++i) page.entries.push_back(read_name(in));
-  skip_rest(in, fields, answer_fields);
-  skip_rest(in, parts, 1);
+  in.skip_rest(fields, answer_fields);
+  in.skip_rest(parts, 1);
   if (!in.ok() || !in.at_end() || !is_within(page, request)) {
     return fail(ErrorCode::bad_envelope, "malformed scan answer");
   }

@@ -92,10 +92,6 @@ Record read_record(Reader& in, bool has_expiry) {
   return record;
 }
 
-void skip_rest(Reader& in, std::uint32_t present, std::uint32_t known) {
-  for (std::uint32_t i = known; i < present && in.ok(); ++i) in.skip();
-}
-
 KeyName read_key(Reader& in, const protocol::DataLimits& limits) {
   KeyName name;
   const ByteView packed = in.read_bin();
@@ -178,7 +174,7 @@ Result<ReplicaRequest> decode_peer_request(std::uint32_t method, ByteView body,
     case peer_method::accept:
     case peer_method::learn: {
       Record record = read_record(in, fields > known);
-      skip_rest(in, fields, known + 1);
+      in.skip_rest(fields, known + 1);
       const ByteView value = in.read_bin(limits.value_bytes_max);
       if (record.kind == RecordKind::absent || (!record.has_value() && !value.empty())) {
         in.reject();
@@ -194,8 +190,8 @@ Result<ReplicaRequest> decode_peer_request(std::uint32_t method, ByteView body,
     default:
       return fail(ErrorCode::unknown_method);
   }
-  if (!has_value) skip_rest(in, fields, known);
-  skip_rest(in, parts, has_value ? 2 : 1);
+  if (!has_value) in.skip_rest(fields, known);
+  in.skip_rest(parts, has_value ? 2 : 1);
   if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_request, "malformed replica request");
   return request;
 }
@@ -246,7 +242,7 @@ Result<ReplicaReply> decode_peer_reply(ByteView body, const SharedBytes& chunked
   if (in.try_nil()) {
     reply.epoch = in.read_uint();
     reply.granted = true;
-    skip_rest(in, parts, 2);
+    in.skip_rest(parts, 2);
     if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_envelope, "malformed vote");
     return reply;
   }
@@ -258,10 +254,10 @@ Result<ReplicaReply> decode_peer_reply(ByteView body, const SharedBytes& chunked
   reply.purge_floor = read_ballot(in);
   reply.value_included = in.read_bool();
   reply.record = read_record(in, fields > 6 + record_fields);
-  skip_rest(in, fields, 6 + record_fields + 1);
+  in.skip_rest(fields, 6 + record_fields + 1);
   const ByteView value = in.read_bin();
   if (!reply.record.has_value() && !value.empty()) in.reject();
-  skip_rest(in, parts, 2);
+  in.skip_rest(parts, 2);
   if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_envelope, "malformed replica reply");
   if (!value.empty()) reply.record.value = SharedBytes::keep(value, chunked);
   return reply;

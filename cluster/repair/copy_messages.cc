@@ -20,15 +20,13 @@ using msgpack::Writer;
 // COPY:   [[epoch, range, first, last, after, up to, lives, known]]
 //   reply [[purge floor, [[name, record]…], stopped at or nil, missing]]
 // Lives and marks are packed into binaries of 12 and 8 bytes each; a ballot is one of 36 bytes.
-constexpr std::size_t name_bytes_max =
-    1 + protocol::limit::tenant_bytes + protocol::limit::key_bytes;
 constexpr std::size_t life_bytes = 12;
 /// Nobody could outbid a higher one (peer_round_end in cluster/node).
 constexpr std::uint64_t round_max = ~std::uint64_t{0} >> 1;
-constexpr msgpack::Limits limits_of_body{.depth_max = 5,
-                                         .elements_max = 16 + 3 * copy_limit::records,
-                                         .str_bytes_max = 255,
-                                         .bin_bytes_max = ~0u};
+constexpr msgpack::Limits copy_limits{.depth_max = 5,
+                                      .elements_max = 16 + 3 * copy_limit::records,
+                                      .str_bytes_max = 255,
+                                      .bin_bytes_max = ~0u};
 
 void append_marks(const std::vector<RecordMark>& marks, Bytes& out) {
   Writer(out).bin_header(marks.size() * sizeof(RecordMark));
@@ -45,10 +43,6 @@ std::vector<RecordMark> take_marks(ByteView bytes) {
   return marks;
 }
 
-void skip_rest(Reader& in, std::uint32_t present, std::uint32_t known) {
-  for (std::uint32_t i = known; i < present && in.ok(); ++i) in.skip();
-}
-
 Ballot read_ballot(Reader& in) {
   Ballot ballot;
   ByteView raw = in.read_bin_exactly(ballot_size_bytes);
@@ -59,7 +53,7 @@ Ballot read_ballot(Reader& in) {
 /// A packed name; its token is computed, so that nothing is stored where nobody would look for it.
 KeyName read_name(Reader& in) {
   KeyName name;
-  const ByteView packed = in.read_bin(name_bytes_max);
+  const ByteView packed = in.read_bin(protocol::limit::full_name_bytes);
   const std::size_t tenant_size = packed.empty() ? 0 : static_cast<unsigned char>(packed[0]);
   if (packed.size() < 1 + tenant_size || tenant_size > protocol::limit::tenant_bytes) in.reject();
   if (!in.ok()) return name;
@@ -71,13 +65,13 @@ KeyName read_name(Reader& in) {
 /// One part with at least `known` fields.
 struct Body {
   Body(ByteView body, std::uint32_t fields_known)
-      : in(body, limits_of_body),
+      : in(body, copy_limits),
         parts(in.read_array_at_least(1)),
         fields(in.read_array_at_least(fields_known)),
         known(fields_known) {}
   bool end() {
-    skip_rest(in, fields, known);
-    skip_rest(in, parts, 1);
+    in.skip_rest(fields, known);
+    in.skip_rest(parts, 1);
     return in.ok() && in.at_end();
   }
   Reader in;
@@ -137,8 +131,8 @@ Result<CopyRequest> decode_copy_request(ByteView bytes) {
   request.range = in.read_uint();
   request.span.tokens.first = in.read_uint();
   request.span.tokens.last = in.read_uint();
-  request.span.after = Bytes(in.read_bin(name_bytes_max));
-  request.span.up_to = Bytes(in.read_bin(name_bytes_max));
+  request.span.after = Bytes(in.read_bin(protocol::limit::full_name_bytes));
+  request.span.up_to = Bytes(in.read_bin(protocol::limit::full_name_bytes));
   const ByteView lives = in.read_bin(copy_limit::lives * life_bytes);
   const ByteView known = in.read_bin(2 * copy_limit::known * sizeof(RecordMark));
   if (request.span.tokens.first > request.span.tokens.last) in.reject();
@@ -185,7 +179,7 @@ Result<CopyReply> decode_copy_reply(ByteView bytes) {
     CopiedRecord record;
     record.key = read_name(in);
     record.stored = Bytes(in.read_bin());
-    skip_rest(in, fields, 2);
+    in.skip_rest(fields, 2);
     reply.records.push_back(std::move(record));
   }
   if (!in.try_nil()) {

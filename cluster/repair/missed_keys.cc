@@ -9,10 +9,10 @@ namespace grey::cluster {
 namespace {
 
 // [[epoch, range, [[first, last, keys]...]]]: the keys of a span are one binary, 8 bytes each.
-constexpr msgpack::Limits limits_of_body{.depth_max = 5,
-                                         .elements_max = 16 + 4 * repair_limit::key_spans,
-                                         .str_bytes_max = 0,
-                                         .bin_bytes_max = 8 * repair_limit::keys};
+constexpr msgpack::Limits missed_limits{.depth_max = 5,
+                                        .elements_max = 16 + 4 * repair_limit::key_spans,
+                                        .str_bytes_max = 0,
+                                        .bin_bytes_max = 8 * repair_limit::keys};
 
 }  // namespace
 
@@ -49,10 +49,7 @@ void encode(const MissedRequest& request, Bytes& out) {
 }
 
 Result<MissedRequest> decode_missed_request(ByteView body) {
-  msgpack::Reader in(body, limits_of_body);
-  const auto skip_rest = [&in](std::uint32_t present, std::uint32_t known) {
-    for (std::uint32_t i = known; i < present && in.ok(); ++i) in.skip();
-  };
+  msgpack::Reader in(body, missed_limits);
   const std::uint32_t parts = in.read_array_at_least(1);
   const std::uint32_t fields = in.read_array_at_least(3);
   MissedRequest request;
@@ -67,7 +64,7 @@ Result<MissedRequest> decode_missed_request(ByteView body) {
     span.tokens.first = in.read_uint();
     span.tokens.last = in.read_uint();
     const ByteView raw = in.read_bin();
-    skip_rest(span_fields, 3);
+    in.skip_rest(span_fields, 3);
     keys += raw.size() / 8;
     if (span.tokens.first > span.tokens.last || raw.size() % 8 != 0 || keys > repair_limit::keys) {
       in.reject();
@@ -78,8 +75,8 @@ Result<MissedRequest> decode_missed_request(ByteView body) {
     }
     request.spans.push_back(std::move(span));
   }
-  skip_rest(fields, 3);
-  skip_rest(parts, 1);
+  in.skip_rest(fields, 3);
+  in.skip_rest(parts, 1);
   if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_request, "malformed MISSED");
   return request;
 }

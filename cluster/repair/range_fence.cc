@@ -9,7 +9,7 @@
 namespace grey::cluster {
 
 // Each try goes above what refused the one before.
-static constexpr std::uint32_t tries_max = 4;
+static constexpr std::uint32_t fence_tries_max = 4;
 
 static std::uint16_t bit(int replica) { return static_cast<std::uint16_t>(1u << replica); }
 
@@ -73,7 +73,7 @@ void RangeFences::on_reply(NodeId from, const RequestId& id, const ReplicaReply&
     if (!reply.granted) return finish(id.operation, fail(ErrorCode::no_quorum, "no promise"));
   } else if (!reply.granted || reply.range_promise != running->ballot) {
     running->round_above = std::max(running->round_above, reply.range_promise.round);
-    if (running->tries < tries_max) return ask(id.operation, *running);
+    if (running->tries < fence_tries_max) return ask(id.operation, *running);
     return finish(id.operation, fail(ErrorCode::no_quorum, "others go on taking the range"));
   }
   if (running->awaited == 0) finish(id.operation, running->ballot);

@@ -22,16 +22,10 @@ using msgpack::Writer;
 // STATES: [[epoch, range, [[first, last, after, up to]…], fence]]
 //   reply as to KEYS; a record is its token, its word, the name's size in 2 bytes, the name
 // Spans, words and keys are packed into binaries: they are nearly all that is said.
-constexpr msgpack::Limits limits_of_body{.depth_max = 5,
-                                         .elements_max = 16 + 8 * repair_limit::key_spans,
-                                         .str_bytes_max = 255,
-                                         .bin_bytes_max = repair_limit::message_bytes};
-constexpr std::size_t name_bytes_max =
-    1 + protocol::limit::tenant_bytes + protocol::limit::key_bytes;
-
-void skip_rest(Reader& in, std::uint32_t present, std::uint32_t known) {
-  for (std::uint32_t i = known; i < present && in.ok(); ++i) in.skip();
-}
+constexpr msgpack::Limits tree_limits{.depth_max = 5,
+                                      .elements_max = 16 + 8 * repair_limit::key_spans,
+                                      .str_bytes_max = 255,
+                                      .bin_bytes_max = repair_limit::message_bytes};
 
 /// Any number of pairs of 64-bit numbers in one binary.
 template <typename Pair>
@@ -56,8 +50,8 @@ std::uint32_t begin(Reader& in, std::uint32_t& fields, std::uint32_t known) {
 }
 
 bool end(Reader& in, std::uint32_t parts, std::uint32_t fields, std::uint32_t known) {
-  skip_rest(in, fields, known);
-  skip_rest(in, parts, 1);
+  in.skip_rest(fields, known);
+  in.skip_rest(parts, 1);
   return in.ok() && in.at_end();
 }
 
@@ -77,10 +71,10 @@ std::vector<RecordSpan> read_spans(Reader& in) {
     RecordSpan span;
     span.tokens.first = in.read_uint();
     span.tokens.last = in.read_uint();
-    span.after = Bytes(in.read_bin(name_bytes_max));
-    span.up_to = Bytes(in.read_bin(name_bytes_max));
+    span.after = Bytes(in.read_bin(protocol::limit::full_name_bytes));
+    span.up_to = Bytes(in.read_bin(protocol::limit::full_name_bytes));
     if (span.tokens.first > span.tokens.last) in.reject();
-    skip_rest(in, fields, 4);
+    in.skip_rest(fields, 4);
     spans.push_back(std::move(span));
   }
   return spans;
@@ -96,9 +90,9 @@ std::optional<RecordPlace> read_stop(Reader& in, std::uint32_t fields) {
   if (fields >= 3) {
     stop.emplace();
     stop->token = in.read_uint();
-    stop->name = Bytes(in.read_bin(name_bytes_max));
+    stop->name = Bytes(in.read_bin(protocol::limit::full_name_bytes));
   }
-  skip_rest(in, fields, fields >= 3 ? 3 : 1);
+  in.skip_rest(fields, fields >= 3 ? 3 : 1);
   return stop;
 }
 
@@ -121,7 +115,7 @@ std::vector<RecordState> read_states(Reader& in) {
     const std::size_t size = load_be<std::uint16_t>(raw.data() + 16);
     RecordState state{{load_be<Token>(raw.data()), Bytes(raw.substr(head_bytes, size))},
                       load_be<std::uint64_t>(raw.data() + 8)};
-    if (state.place.name.size() != size || size > name_bytes_max) in.reject();
+    if (state.place.name.size() != size || size > protocol::limit::full_name_bytes) in.reject();
     raw.remove_prefix(head_bytes + state.place.name.size());
     states.push_back(std::move(state));
   }
@@ -148,7 +142,7 @@ void encode(const TreeRequest& request, Bytes& out) {
 }
 
 Result<TreeRequest> decode_tree_request(ByteView body) {
-  Reader in(body, limits_of_body);
+  Reader in(body, tree_limits);
   std::uint32_t fields = 0;
   const std::uint32_t parts = begin(in, fields, 4);
   TreeRequest request;
@@ -170,7 +164,7 @@ void encode(const TreeReply& reply, Bytes& out) {
 }
 
 Result<TreeReply> decode_tree_reply(ByteView body) {
-  Reader in(body, limits_of_body);
+  Reader in(body, tree_limits);
   std::uint32_t fields = 0;
   const std::uint32_t parts = begin(in, fields, 2);
   TreeReply reply;
@@ -192,7 +186,7 @@ void encode(const KeysRequest& request, Bytes& out) {
 }
 
 Result<KeysRequest> decode_keys_request(ByteView body) {
-  Reader in(body, limits_of_body);
+  Reader in(body, tree_limits);
   std::uint32_t fields = 0;
   const std::uint32_t parts = begin(in, fields, 3);
   KeysRequest request;
@@ -217,7 +211,7 @@ void encode(const KeysReply& reply, Bytes& out) {
 }
 
 Result<KeysReply> decode_keys_reply(ByteView body) {
-  Reader in(body, limits_of_body);
+  Reader in(body, tree_limits);
   std::uint32_t fields = 0;
   const std::uint32_t parts = begin(in, fields, 1);
   KeysReply reply;
@@ -244,7 +238,7 @@ void encode(const StatesRequest& request, Bytes& out) {
 }
 
 Result<StatesRequest> decode_states_request(ByteView body) {
-  Reader in(body, limits_of_body);
+  Reader in(body, tree_limits);
   std::uint32_t fields = 0;
   const std::uint32_t parts = begin(in, fields, 4);
   StatesRequest request;
@@ -269,7 +263,7 @@ void encode(const StatesReply& reply, Bytes& out) {
 }
 
 Result<StatesReply> decode_states_reply(ByteView body) {
-  Reader in(body, limits_of_body);
+  Reader in(body, tree_limits);
   std::uint32_t fields = 0;
   const std::uint32_t parts = begin(in, fields, 1);
   StatesReply reply;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/bytes.h"
+#include "base/check.h"
 #include "protocol/crypto.h"
 #include "protocol/testing/session_pair.h"
 
@@ -167,7 +168,7 @@ inline VectorOutcome run_vector(const json& receiver, const json& one_case) {
     side.session.receive(from_hex(hex.get<std::string>()), at);
     const bool last = &hex == &one_case.at("preceding").back();
     for (int i = 0; last && i < receiver.at("requests_sent").get<int>(); ++i) {
-      (void)side.session.send_request({.method = 1, .reply_bytes_max = 1024}, {}, at);
+      GREY_CHECK(side.session.send_request({.method = 1, .reply_bytes_max = 1024}, {}, at));
     }
     outcome.sent.push_back(take_all(side.session, at));
   }
