@@ -134,7 +134,7 @@ format format-check:
 lint: deps
 	@tools/install-deps.sh lint
 	@python3 tools/lint_structure.py
-	@tools/tidy.sh $(TIDY) $(JOBS)
+	@tools/tidy.py $(TIDY) $(JOBS)
 
 clean:
 	rm -rf build
