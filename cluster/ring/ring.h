@@ -50,6 +50,16 @@ class Ring {
   RangeId range_of(Token token) const noexcept;
   /// The range whose arc ends exactly at `end`, if there is one.
   std::optional<RangeId> range_ending_at(Token end) const noexcept;
+  /// Has the processor fetch what is most likely said of the token's range: its arc and replicas.
+  [[gnu::always_inline]] void fetch(Token token) const noexcept {
+    const std::size_t range = first_ranges_[token >> token_shift_];
+    __builtin_prefetch(ends_.data() + range);
+    __builtin_prefetch(replicas_.data() + range * replica_count_);
+  }
+  /// A step before that, for whoever has many tokens: where to find it.
+  [[gnu::always_inline]] void fetch_place(Token token) const noexcept {
+    __builtin_prefetch(&first_ranges_[token >> token_shift_]);
+  }
   Token end_of(RangeId range) const noexcept { return ends_[range]; }
   Arc arc_of(RangeId range) const noexcept;
 

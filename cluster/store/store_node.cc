@@ -153,10 +153,12 @@ void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {
   std::array<ByteView, fetched_together_max> keys;
   for (std::size_t i = 0; i < requests.size(); ++i) {
     keys.at(i) = requests[i].key.packed;
+    ring_.fetch_place(requests[i].range);
     coordinator_.fetch_place(requests[i].range);
     replica_.ranges().fetch_place(requests[i].range);
   }
   for (const ReplicaRequest& next : requests) {
+    ring_.fetch(next.range);
     replica_.fetch(next.range);
     if (key_ballot_of(next) != nullptr) coordinator_.fetch(next.range);
   }
