@@ -16,7 +16,8 @@ static_assert(block_bytes_min > sizeof(Bytes) && copied_bytes_max > sizeof(Bytes
 
 void WriteBatch::put(ByteView key, Bytes value) {
   bytes_ += key.size() + value.size();
-  changes_.push_back({copy(key), keep(std::move(value))});
+  const ByteView kept_key = copy(key);
+  changes_.emplace_back(kept_key, keep(std::move(value)));
 }
 
 void WriteBatch::remove(ByteView key) {
