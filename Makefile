@@ -24,7 +24,9 @@ DESTDIR ?=
 TIDY ?= changed
 
 space := $(subst ,, )
-ctest = ctest --test-dir build/$(1) -j $(JOBS) --output-on-failure --no-tests=error -R '$(TESTS)' \
+# Two for each test that keeps a processor busy, and one more for a test that mostly waits.
+slots = $(shell echo $$((2 * $(JOBS) + 1)))
+ctest = ctest --test-dir build/$(1) -j $(slots) --output-on-failure --no-tests=error -R '$(TESTS)' \
   $(if $(LABEL),-L '^($(subst $(space),|,$(strip $(LABEL))))$$') --output-junit ctest.xml
 compile = cmake --preset $(1) && \
   cmake --build build/$(1) -j $(JOBS) $(if $(LABEL),--target $(addsuffix _tests,$(LABEL)))
@@ -124,7 +126,7 @@ determinism:
 	@tools/install-deps.sh build test lint
 	@set -e; for preset in release $(DETERMINISM_PRESETS); do \
 	  cmake --preset $$preset; cmake --build build/$$preset -j $(JOBS) --target grey-sim; done
-	@tools/determinism.sh $(DETERMINISM_SEEDS) \
+	@tools/determinism.sh $(DETERMINISM_SEEDS) $(JOBS) \
 	  $(patsubst %,build/%/apps/grey_sim/grey-sim,release $(DETERMINISM_PRESETS))
 
 format format-check:

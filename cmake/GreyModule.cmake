@@ -54,6 +54,10 @@ function(grey_hot_path name)
     COMPILE_OPTIONS "-finline-limit=600;--param=inline-unit-growth=200")
 endfunction()
 
+# ctest counts in halves of a processor here: the property of a test that keeps one busy. Those that
+# mostly wait for time-outs go without it, and run beside these (`slots` in the Makefile).
+set(GREY_BUSY_TEST PROCESSORS 2)
+
 # grey_test(<target> SOURCES ... [DEPS <module>...] [LIBS ...] [TIMEOUT seconds]
 #           [THREADS | PROCESSES])
 #
@@ -81,7 +85,7 @@ function(grey_test target)
     add_dependencies(processes_tests ${target})
   endif()
   gtest_discover_tests(${target} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
-    DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT ${T_TIMEOUT} ${label})
+    DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT ${T_TIMEOUT} ${GREY_BUSY_TEST} ${label})
 endfunction()
 
 # grey_program(<target> SOURCES ... [DEPS <module>...] [COMPILED_IN <module>...] [LIBS ...])

@@ -8,7 +8,7 @@ function(grey_fuzz_target name)
   grey_program(${name}_replay SOURCES ${name}.cc replay_main.cc DEPS ${F_DEPS} LIBS ${F_LIBS})
   add_test(NAME FuzzReplay.${name}
     COMMAND ${name}_replay ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
-  set_tests_properties(FuzzReplay.${name} PROPERTIES TIMEOUT 120)
+  set_tests_properties(FuzzReplay.${name} PROPERTIES TIMEOUT 120 ${GREY_BUSY_TEST})
   if(GREY_FUZZ)
     grey_program(${name} SOURCES ${name}.cc DEPS ${F_DEPS} LIBS ${F_LIBS})
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)

@@ -14,6 +14,6 @@ foreach(check IN LISTS checks)
   if(NOT size STREQUAL large)
     add_test(NAME model.${name}
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/check.py ${name})
-    set_tests_properties(model.${name} PROPERTIES TIMEOUT 300 LABELS model)
+    set_tests_properties(model.${name} PROPERTIES TIMEOUT 300 ${GREY_BUSY_TEST} LABELS model)
   endif()
 endforeach()

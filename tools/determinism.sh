@@ -2,24 +2,30 @@
 # Same seed, same run, whatever compiled it: compares the event hashes of simulated runs between
 # several builds of grey-sim. The first build runs them twice.
 set -euo pipefail
-seeds=${1:?usage: tools/determinism.sh SEEDS GREY-SIM...}
-shift
+usage='usage: tools/determinism.sh SEEDS JOBS GREY-SIM...'
+seeds=${1:?$usage}
+jobs=${2:?$usage}
+shift 2
 
-# Every kind of node, network and disk; a share of the seeds each.
-runs=("messages hostile" "messages wide" "messages expiry" "messages memory" "full hostile"
-  "full wide" "full listing")
+# Every kind of node, network and disk; a share of the seeds each. The longest first.
+runs=("full wide" "full hostile" "full listing" "messages wide" "messages hostile" "messages expiry"
+  "messages memory")
 each=$(((seeds + ${#runs[@]} - 1) / ${#runs[@]}))
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
+# A line leaves whole, so that those of several runs do not mix.
+hashes_of_run() {
+  set -o pipefail
+  local program=$1 each=$2 stack=$3 profile=$4
+  "$program" --stack "$stack" --profile "$profile" --seeds "$each" --hashes |
+    stdbuf -oL sed "s/^/--stack $stack --profile $profile --/"
+}
+export -f hashes_of_run
+
 hashes() {
-  local program=$1 stack profile
-  for run in "${runs[@]}"; do
-    read -r stack profile <<<"$run"
-    "$program" --stack "$stack" --profile "$profile" --seeds "$each" --hashes |
-      sed "s/^/--stack $stack --profile $profile --/"
-  done
+  printf '%s\n' "${runs[@]}" | xargs -L 1 -P "$jobs" bash -c 'hashes_of_run "$@"' - "$1" "$each" | sort
 }
 
 hashes "$1" >"$work/first"

@@ -18,5 +18,5 @@ foreach(bug read_without_identity_round accept_ignores_promise promise_not_persi
             in_doubt_by_last_attempt local_clock_hides_value repair_learns_unchosen
             purge_without_convergence purge_by_majority votes_while_recovering)
   add_test(NAME Planted.${bug} COMMAND grey-mutants --bug ${bug} --seeds 500)
-  set_tests_properties(Planted.${bug} PROPERTIES TIMEOUT 600)
+  set_tests_properties(Planted.${bug} PROPERTIES TIMEOUT 600 ${GREY_BUSY_TEST})
 endforeach()

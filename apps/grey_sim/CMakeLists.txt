@@ -12,5 +12,5 @@ foreach(found
   list(GET found 1 seed)
   add_test(NAME Found.${profile}.${seed}
            COMMAND grey-sim --stack full --profile ${profile} --seed ${seed})
-  set_tests_properties(Found.${profile}.${seed} PROPERTIES TIMEOUT 120)
+  set_tests_properties(Found.${profile}.${seed} PROPERTIES TIMEOUT 120 ${GREY_BUSY_TEST})
 endforeach()

@@ -18,6 +18,6 @@ if(GREY_SANITIZE)  # wants to be in a process before anything else, such as the 
   set(faults kill,isolation)
 endif()
 add_test(NAME torture COMMAND grey-torture --seed 1 --rounds 1 --fault-seconds 2 --faults ${faults})
-set_tests_properties(torture PROPERTIES TIMEOUT 300 LABELS processes
+set_tests_properties(torture PROPERTIES TIMEOUT 300 ${GREY_BUSY_TEST} LABELS processes
   WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
 add_dependencies(processes_tests grey-torture)
