@@ -28,10 +28,12 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 BUILD = ROOT / "build/lint"
 
 
-def git(*arguments):
-    """The lines that it prints; none if it fails."""
-    return subprocess.run(["git", *arguments], capture_output=True, text=True,
-                          check=False).stdout.splitlines()
+def git(*arguments, may_fail=False):
+    """The lines that it prints."""
+    done = subprocess.run(["git", *arguments], capture_output=True, text=True, check=False)
+    if done.returncode != 0 and not may_fail:
+        sys.exit(f"tidy: git does not tell which files there are: {done.stderr.strip()}")
+    return done.stdout.splitlines()
 
 
 def chosen_groups(choice):
@@ -45,7 +47,8 @@ def chosen_groups(choice):
     if choice == "all":
         files = git("ls-files", "--", "*.cc")
     else:
-        base = (git("merge-base", "HEAD", "origin/main") or git("merge-base", "HEAD", "main")
+        base = (git("merge-base", "HEAD", "origin/main", may_fail=True)
+                or git("merge-base", "HEAD", "main", may_fail=True)
                 or git("rev-list", "--max-parents=0", "HEAD"))[-1]
         files = (git("diff", "--name-only", "--diff-filter=d", base, "--", "*.cc")
                  + git("ls-files", "--others", "--exclude-standard", "--", "*.cc"))
