@@ -82,6 +82,12 @@ class StructureTest(unittest.TestCase):
         self.expect({"apps/CMakeLists.txt": "grey_program(greyd SOURCES greyd.cc DEPS "
                      "transport_sim)"}, 'apps/greyd.cc:2: includes "transport/stream.h"')
 
+    def test_only_programs_read_the_environment(self):
+        self.expect_line("transport/asio/loop.cc", 'void f() { getenv("A"); }',
+                         "reads the environment")
+        status, output = lint({"apps/greyd.cc": 'void f() { environment_variable("A"); }'})
+        self.assertEqual(status, 0, output)
+
     def test_include_of_nothing(self):
         self.expect_line("protocol/wire.cc", '#include "wire.h"', '"wire.h" is not in the tree')
 

@@ -94,6 +94,8 @@ RULES = [
     Rule(headers("iostream") + r"|\bstd\s*::\s*(?:cout|cerr)\b|(?<!\w)(?:std\s*::\s*)?f?printf\s*\(",
          ["apps", "base/check.cc"] + HARNESS,
          "prints: only programs talk to the terminal"),
+    Rule(r"\bgetenv\s*\(|\benvironment_variable\b", ["apps", "base/environment.h"] + HARNESS,
+         "reads the environment: only programs do, and tell libraries what they need"),
     Rule(r"\bassert\s*\(|" + headers("cassert", "assert\\.h"), [],
          "assert() vanishes in some builds: GREY_CHECK for what cannot happen, an Error for input"),
     Rule(r"\bDISABLED_|\bGTEST_SKIP\b", [],
