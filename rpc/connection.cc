@@ -4,9 +4,9 @@
 
 namespace grey::rpc {
 
-Connection::Connection(transport::Executor& executor, protocol::SessionConfig session,
+Connection::Connection(transport::Executor& executor, const protocol::SessionConfig& session,
                        ConnectionOptions options, ConnectionEvents& events, RequestHandler* handler)
-    : core_(new ConnectionCore(executor, std::move(session), options, events, handler)) {}
+    : core_(new ConnectionCore(executor, session, options, events, handler)) {}
 Connection::~Connection() { core_->dispose(); }
 
 void Connection::start(std::unique_ptr<transport::Stream> stream) {

@@ -86,7 +86,7 @@ class Connection {
  public:
   /// Does nothing until start(). `events` and `handler` outlive the connection; without a handler
   /// every request is answered unknown_method.
-  Connection(transport::Executor& executor, protocol::SessionConfig session,
+  Connection(transport::Executor& executor, const protocol::SessionConfig& session,
              ConnectionOptions options, ConnectionEvents& events, RequestHandler* handler);
   /// Completes what is outstanding with closed_locally, from inside.
   ~Connection();

@@ -23,9 +23,9 @@ std::uint32_t calls_max_of(const protocol::SessionConfig& session) {
 
 }  // namespace
 
-ConnectionCore::ConnectionCore(transport::Executor& executor, protocol::SessionConfig session,
-                               ConnectionOptions options, ConnectionEvents& events,
-                               RequestHandler* handler)
+ConnectionCore::ConnectionCore(transport::Executor& executor,
+                               const protocol::SessionConfig& session, ConnectionOptions options,
+                               ConnectionEvents& events, RequestHandler* handler)
     : executor_(executor),
       options_(options),
       events_(&events),

@@ -25,7 +25,7 @@ class ConnectionGate {
 
 class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
  public:
-  ConnectionCore(transport::Executor& executor, protocol::SessionConfig session,
+  ConnectionCore(transport::Executor& executor, const protocol::SessionConfig& session,
                  ConnectionOptions options, ConnectionEvents& events, RequestHandler* handler);
   /// Ends everything; deletes this, now or when the callback on the stack returns.
   void dispose();

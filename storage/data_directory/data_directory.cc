@@ -71,8 +71,11 @@ Status check_nothing_foreign(const std::string& path) {
   for (; !error && entry != fs::directory_iterator(); entry.increment(error)) {
     const std::string name = entry->path().filename().string();
     if (!is_ours(name, interrupted)) {
-      return fail(ErrorCode::not_empty, path + " holds other files (\"" + name +
-                                            "\"); choose a directory that is empty or new");
+      return fail(ErrorCode::not_empty,
+                  std::string(path)
+                      .append(" holds other files (\"")
+                      .append(name)
+                      .append("\"); choose a directory that is empty or new"));
     }
   }
   if (error) return failed(error, "listing " + path);

@@ -5,7 +5,7 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
+#include "base/system_message.h"
 
 namespace grey::storage {
 namespace {
@@ -41,13 +41,13 @@ Status write_all(int file, std::string_view content, const std::string& path) {
 
 Status sync(int file, const std::string& path) {
   if (::fsync(file) == 0) return {};
-  return fail(ErrorCode::sync_failed, "fsync of " + path + ": " + std::strerror(errno));
+  return fail(ErrorCode::sync_failed, "fsync of " + path + ": " + system_message(errno));
 }
 
 }  // namespace
 
 Error storage_error(int number, std::string what) {
-  return {code_of(number), std::move(what) + ": " + std::strerror(number)};
+  return {code_of(number), std::move(what) + ": " + system_message(number)};
 }
 
 FileDescriptor::~FileDescriptor() {

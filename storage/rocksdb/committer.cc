@@ -65,7 +65,7 @@ void Committer::commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, Commi
   enqueue({std::move(batch), std::move(mailbox), std::move(done), {}});
 }
 
-Status Committer::commit_reference(Bytes key, Bytes stored) {
+Status Committer::commit_reference(ByteView key, Bytes stored) {
   WriteBatch batch;
   batch.put(key, std::move(stored));
   return commit_and_wait(std::move(batch), {});

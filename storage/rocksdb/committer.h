@@ -65,7 +65,7 @@ class Committer {
 
   /// Commits what the engine itself stores for a key, and waits for it. It is small, and refused
   /// for no limit. From any thread but those of executors.
-  Status commit_reference(Bytes key, Bytes stored);
+  Status commit_reference(ByteView key, Bytes stored);
 
   /// Writes stored values anew, each only if its key still has the reference that is `expected`,
   /// and waits for it. Goes before all that is queued, so whoever changes a key meanwhile wins.

@@ -60,8 +60,9 @@ Result<std::optional<DamagedTable>> find_damaged_table(const std::string& path,
     if (!database) return std::unexpected(database.error());
     auto tables = tables_of(**database);
     const std::string suspect = table_named_in(suspicion);
-    std::ranges::stable_partition(
+    const auto named = std::ranges::find_if(
         tables, [&](const auto& table) { return table.relative_filename == suspect; });
+    if (named != tables.end()) std::rotate(tables.begin(), named, named + 1);  // it is first
     const rocksdb::Options read_with = (*database)->GetOptions();
     for (const auto& table : tables) {
       const Status checked = check_table(read_with, table, [](std::size_t) { return true; });

@@ -49,10 +49,6 @@ rocksdb::IOStatus read_slices(rocksdb::FileSystem& files, const std::string& pat
   }
 }
 
-std::unexpected<Error> damaged(const std::string& path, const std::string& how) {
-  return fail(ErrorCode::storage_corrupt, path + " is damaged: " + how);
-}
-
 Status check_log(rocksdb::FileSystem& files, const std::string& path, const Pace& pace) {
   LogCheck check;
   bool is_sound = true;
@@ -101,7 +97,7 @@ Status check_logs(rocksdb::Env& environment, const std::string& path, const Pace
   }
   for (const std::string& name : names) {
     if (name != manifest && !name.ends_with(".log")) continue;
-    const std::string file = path + "/" + name;
+    const std::string file = std::string(path).append("/").append(name);
     Status checked = check_log(*environment.GetFileSystem(), file, pace);
     // It may have been deleted meanwhile.
     if (!checked && environment.FileExists(file).ok()) return checked;

@@ -108,8 +108,8 @@ class WatchedDirectory final : public rocksdb::FSDirectoryWrapper {
 
 class FileWatch final : public rocksdb::FileSystemWrapper {
  public:
-  FileWatch(std::shared_ptr<rocksdb::FileSystem> underneath, std::shared_ptr<Health> health)
-      : FileSystemWrapper(std::move(underneath)), health_(std::move(health)) {}
+  FileWatch(const std::shared_ptr<rocksdb::FileSystem>& underneath, std::shared_ptr<Health> health)
+      : FileSystemWrapper(underneath), health_(std::move(health)) {}
   const char* Name() const override { return "GreyFileWatch"; }
 
   IOStatus NewWritableFile(const std::string& path, const FileOptions& options,
@@ -131,6 +131,7 @@ class FileWatch final : public rocksdb::FileSystemWrapper {
   IOStatus NewLogger(const std::string& path, const IOOptions& options,
                      std::shared_ptr<rocksdb::Logger>* logger, IODebugContext* context) override {
     // The usual one, on a file from here.
+    // NOLINTNEXTLINE(bugprone-parent-virtual-call): the wrapper's would open it underneath
     return FileSystem::NewLogger(path, options, logger, context);
   }
   IOStatus NewDirectory(const std::string& path, const IOOptions& options,
@@ -161,9 +162,9 @@ class FileWatch final : public rocksdb::FileSystemWrapper {
 
 }  // namespace
 
-std::shared_ptr<rocksdb::FileSystem> watch_files(std::shared_ptr<rocksdb::FileSystem> underneath,
-                                                 std::shared_ptr<Health> health) {
-  return std::make_shared<FileWatch>(std::move(underneath), std::move(health));
+std::shared_ptr<rocksdb::FileSystem> watch_files(
+    const std::shared_ptr<rocksdb::FileSystem>& underneath, std::shared_ptr<Health> health) {
+  return std::make_shared<FileWatch>(underneath, std::move(health));
 }
 
 }  // namespace grey::storage

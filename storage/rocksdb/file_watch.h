@@ -15,7 +15,7 @@
 
 namespace grey::storage {
 
-std::shared_ptr<rocksdb::FileSystem> watch_files(std::shared_ptr<rocksdb::FileSystem> underneath,
-                                                 std::shared_ptr<Health> health);
+std::shared_ptr<rocksdb::FileSystem> watch_files(
+    const std::shared_ptr<rocksdb::FileSystem>& underneath, std::shared_ptr<Health> health);
 
 }  // namespace grey::storage

@@ -13,7 +13,7 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 
 // A new file is written in pieces of this size, so that no sync of somebody else waits for long.
-constexpr std::uint64_t piece_bytes = 64u << 10;
+constexpr std::uint64_t zeros_bytes = 64u << 10;
 
 /// Of a file that is written in place, past the page cache if `is_direct`.
 rocksdb::FileOptions in_place(bool is_direct) {
@@ -26,14 +26,14 @@ rocksdb::FileOptions in_place(bool is_direct) {
 /// Gives the file all of its blocks; that is durable.
 IOStatus give_blocks(rocksdb::FSWritableFile& file, std::uint64_t bytes, NewBlocks blocks) {
   const IOOptions options;
-  const IOStatus given = file.Allocate(0, bytes, options, nullptr);
+  IOStatus given = file.Allocate(0, bytes, options, nullptr);
   if (given.IsNoSpace()) return given;  // otherwise the file system cannot do that: no matter
   if (given.ok() && blocks == NewBlocks::reserved) return file.Sync(options, nullptr);
-  const AlignedMemory zeros = allocate_aligned(piece_bytes);
-  std::memset(zeros.get(), 0, piece_bytes);
+  const AlignedMemory zeros = allocate_aligned(zeros_bytes);
+  std::memset(zeros.get(), 0, zeros_bytes);
   IOStatus status;
-  for (std::uint64_t at = 0; at < bytes && status.ok(); at += piece_bytes) {
-    const std::uint64_t size = std::min(piece_bytes, bytes - at);
+  for (std::uint64_t at = 0; at < bytes && status.ok(); at += zeros_bytes) {
+    const std::uint64_t size = std::min(zeros_bytes, bytes - at);
     status = file.PositionedAppend({zeros.get(), size}, at, options, nullptr);
   }
   return status.ok() ? file.Sync(options, nullptr) : status;

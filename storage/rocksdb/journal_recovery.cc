@@ -14,10 +14,6 @@ namespace {
 using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 
-std::unexpected<Error> damaged(const std::string& path, const std::string& how) {
-  return fail(ErrorCode::storage_corrupt, path + " is damaged: " + how);
-}
-
 /// Passes groups on, but for those that the next one cancels. Those without data have only had to
 /// say which is the oldest needed.
 class Replayed {

@@ -13,7 +13,7 @@ namespace {
 // A file system writes much of what was written before it can sync anything, and so does a virtual
 // disk: the sync of a small commit takes as long as what somebody else has just written there. So
 // each slice is synced before the next, and where others commit they are small.
-constexpr std::size_t slice_bytes = 4 << 20;
+constexpr std::size_t written_slice_bytes = 4 << 20;
 constexpr std::size_t polite_slice_bytes = 64 << 10;
 constexpr std::uint64_t rest_max_us = 100'000;  // should the clock jump
 constexpr std::uint64_t others_gone_after_us = 100'000;
@@ -61,7 +61,7 @@ std::size_t LargePuts::pace(std::uint64_t took_us) {
   const std::uint64_t groups = committer_.counters().groups;
   const std::uint64_t now_us = environment.NowMicros();
   if (std::exchange(groups_seen_, groups) != groups) others_seen_us_ = now_us;
-  if (now_us - others_seen_us_ > others_gone_after_us) return slice_bytes;
+  if (now_us - others_seen_us_ > others_gone_after_us) return written_slice_bytes;
   environment.SleepForMicroseconds(static_cast<int>(std::min(took_us, rest_max_us)));
   return polite_slice_bytes;
 }

@@ -50,9 +50,8 @@ bool MemtableKey::is_before(const MemtableKey& other) const noexcept {
 }
 
 MemtableEntry* MemtableEntry::make(char* memory, int levels) noexcept {
-  auto address = reinterpret_cast<std::uintptr_t>(memory);
-  address = (address + alignof(Link) - 1) / alignof(Link) * alignof(Link);
-  auto* const links = reinterpret_cast<Link*>(address);
+  const std::size_t padding = -reinterpret_cast<std::uintptr_t>(memory) % alignof(Link);
+  auto* const links = reinterpret_cast<Link*>(memory + padding);
   for (int i = 0; i + 1 < levels; ++i) new (&links[i]) Link(nullptr);
   auto* const entry = new (&links[levels - 1]) MemtableEntry;
   entry->head_ = static_cast<std::uint64_t>(levels);

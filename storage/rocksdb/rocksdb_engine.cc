@@ -352,7 +352,7 @@ Status RocksDbEngine::create(const std::string& path, const RocksDbOptions& opti
 }
 
 Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& path,
-                                                           RocksDbOptions options,
+                                                           const RocksDbOptions& options,
                                                            transport::Executor& executor) {
   try {
     auto parts = std::make_unique<Parts>();

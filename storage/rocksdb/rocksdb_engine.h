@@ -87,7 +87,7 @@ class RocksDbEngine final : public Engine {
   /// Opens the database in `path`, recovering its log. Fails with storage_uninitialised (none
   /// there), storage_locked, storage_corrupt, storage_read_only, storage_full, storage_io.
   static Result<std::unique_ptr<RocksDbEngine>> open(const std::string& path,
-                                                     RocksDbOptions options,
+                                                     const RocksDbOptions& options,
                                                      transport::Executor& executor);
   ~RocksDbEngine() override;
   RocksDbEngine(const RocksDbEngine&) = delete;

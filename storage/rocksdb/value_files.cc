@@ -180,8 +180,7 @@ Result<FileReference> ValueFiles::write(ByteView key, const LargeValue& value, c
 /// What the file is called now is durable.
 IOStatus ValueFiles::sync_name(const std::string& path) const {
   std::unique_ptr<rocksdb::FSDirectory> directory;
-  const IOStatus status =
-      files_->NewDirectory(database_.GetName(), IOOptions(), &directory, nullptr);
+  IOStatus status = files_->NewDirectory(database_.GetName(), IOOptions(), &directory, nullptr);
   if (!status.ok()) return status;
   return directory->FsyncWithDirOptions(IOOptions(), nullptr, rocksdb::DirFsyncOptions(path));
 }

@@ -117,6 +117,7 @@ class SteeredListener::Impl {
     });
   }
 
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): it may be the one that is erased
   void hand_over(WaitingPointer connection, std::size_t loop) {
     connection->gone = true;
     waiting_.erase(connection->place);

@@ -69,8 +69,9 @@ void Network::packet(Event event) {
   if (Link& l = link(event.from, event.host); l.holding) return hold(l.held, std::move(event));
   const bool wants_answer = event.kind != EventKind::ack && event.kind != EventKind::rst;
   if (!world_.host(event.host).kernel_up) {
-    if (wants_answer) hold(held_at_[event.host], std::move(event));
-    return;
+    if (!wants_answer) return;
+    std::vector<Event>& held = held_at_[event.host];
+    return hold(held, std::move(event));
   }
   if (Connection* c = find(event.connection)) {
     arrive(*c, event);

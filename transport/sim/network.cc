@@ -161,7 +161,7 @@ void Network::handle(Event event) {
   } else {
     watchdog(*c, event.side);
   }
-  if ((c = find(event.connection)) != nullptr) free_if_unused(*c);
+  if (Connection* const left = find(event.connection)) free_if_unused(*left);
 }
 
 void Network::arrive(Connection& c, Event& event) {

@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 
+#include "base/system_message.h"
 #include "transport/uring/buffer_ring.h"
 #include "transport/uring/ring.h"
 
@@ -91,7 +91,7 @@ void run(Ring& ring, Done done) {
 Status check_receive(Ring& ring, BufferRing& buffers, Witness& witness) {
   enum { nop, receive, cancel };
   SocketPair sockets;
-  if (!sockets.open()) return unsupported(std::string("socketpair: ") + std::strerror(errno));
+  if (!sockets.open()) return unsupported("socketpair: " + system_message(errno));
 
   io_uring_sqe* entry = ring.next_entry();
   io_uring_prep_nop(entry);
@@ -118,7 +118,7 @@ Status check_receive(Ring& ring, BufferRing& buffers, Witness& witness) {
   if (!nop_seen.completed || nop_seen.result != 0) return unsupported("io_uring does not answer");
   if (seen.result < 0) {
     return unsupported(std::string("io_uring cannot receive repeatedly: ") +
-                       std::strerror(-seen.result));
+                       system_message(-seen.result));
   }
   const bool right = written == static_cast<ssize_t>(probe_text.size()) && seen.result == written &&
                      (seen.flags & IORING_CQE_F_MORE) && (seen.flags & IORING_CQE_F_BUFFER) &&

@@ -3,10 +3,10 @@
 #include <fcntl.h>
 
 #include <cerrno>
-#include <cstring>
 #include <utility>
 
 #include "base/check.h"
+#include "base/system_message.h"
 
 namespace grey::transport::uring {
 
@@ -36,11 +36,11 @@ void LogFile::finish() {
 void LogFile::on_completion(unsigned, int result, std::uint32_t) {
   Status status;
   if (result == -ECANCELED || result == -EINTR || result == -EAGAIN) {
-    status = fail(ErrorCode::cancelled, path_ + ": " + std::strerror(-result));
+    status = fail(ErrorCode::cancelled, path_ + ": " + system_message(-result));
   } else if (result < 0 || static_cast<std::size_t>(result) != bytes_) {
     // Not tried again: after a sync that failed the kernel may say that all is well.
     const std::string why =
-        result < 0 ? std::strerror(-result) : std::to_string(result) + " bytes were written";
+        result < 0 ? system_message(-result) : std::to_string(result) + " bytes were written";
     status = fail(ErrorCode::sync_failed,
                   path_ + ": " + why + "; check the device, then start the node again");
   }

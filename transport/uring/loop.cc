@@ -10,7 +10,7 @@
 namespace grey::transport::uring {
 namespace {
 /// Rounds of posted tasks that may follow one another before the loop looks at its sockets again.
-constexpr int rounds_max = 16;
+constexpr int task_rounds_max = 16;
 /// What is urgent is small.
 constexpr BufferRing::Options preferred_buffers{.count = 32, .buffer_bytes = 4096};
 }  // namespace
@@ -77,7 +77,7 @@ void Loop::turn() {
   for (Task& task : next_turn_) posted_.push_back(std::move(task));
   next_turn_.clear();
   bool work_left = true;
-  for (int round = 0; round < rounds_max && work_left; ++round) {
+  for (int round = 0; round < task_rounds_max && work_left; ++round) {
     mailbox_.take(posted_);
     run_due_timers();
     work_left = run_deferred();

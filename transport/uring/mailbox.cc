@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <iterator>
+#include "base/system_message.h"
 
 namespace grey::transport::uring {
 
@@ -17,7 +17,7 @@ Status Mailbox::open() {
   // Blocking on purpose: the ring completes a read of a non-blocking descriptor with EAGAIN.
   event_fd_ = ::eventfd(0, EFD_CLOEXEC);
   if (event_fd_ < 0) {
-    return fail(ErrorCode::transport_io, std::string("eventfd: ") + std::strerror(errno));
+    return fail(ErrorCode::transport_io, "eventfd: " + system_message(errno));
   }
   return {};
 }

@@ -2,10 +2,10 @@
 
 #include <array>
 #include <cerrno>
-#include <cstring>
 #include <fstream>
 
 #include "base/check.h"
+#include "base/system_message.h"
 
 namespace grey::transport::uring {
 namespace {
@@ -34,7 +34,7 @@ std::string disabled_by_sysctl() {
 }  // namespace
 
 Error kernel_denies(const std::string& system_call, int error_number) {
-  std::string why = system_call + ": " + std::strerror(error_number);
+  std::string why = system_call + ": " + system_message(error_number);
   switch (error_number) {
     case EPERM:
     case EACCES:

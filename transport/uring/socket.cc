@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
+#include "base/system_message.h"
 
 namespace grey::transport::uring {
 
@@ -106,7 +106,7 @@ Error socket_error(int error_number, const std::string& what) {
         return ErrorCode::transport_io;
     }
   }();
-  return Error{code, what + ": " + std::strerror(error_number)};
+  return Error{code, what + ": " + system_message(error_number)};
 }
 
 }  // namespace grey::transport::uring

@@ -18,6 +18,7 @@ class alignas(8) Target {
 
   std::uint64_t user_data(unsigned slot) { return reinterpret_cast<std::uintptr_t>(this) | slot; }
   static Target& from(std::uint64_t user_data) {
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel hands back a number
     return *reinterpret_cast<Target*>(user_data & ~std::uint64_t{slots - 1});
   }
   static unsigned slot_of(std::uint64_t user_data) { return user_data & (slots - 1); }
