@@ -130,7 +130,7 @@ NodeId MessageRunner::choose_node(std::uint32_t key) {
 
 void MessageRunner::submit(NodeId to, OperationRequest request, Duration timeout, Completion done) {
   const std::uint64_t submission = ++waiting_for_;
-  auto answer = [this, submission, done](const OperationResult* result) {
+  auto answer = [this, submission, done = std::move(done)](const OperationResult* result) {
     if (waiting_for_ != submission) return;  // late, or the second of two
     ++waiting_for_;
     done(result);

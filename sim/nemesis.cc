@@ -1,5 +1,6 @@
 #include "sim/nemesis.h"
 
+#include "sim/lot.h"
 #include "sim/message_runner.h"
 
 namespace grey::sim {
@@ -54,33 +55,33 @@ void Nemesis::strike() {
                        profile_.partition_weight + profile_.one_way_weight +
                        profile_.crash_loop_weight;
   if (total == 0) return;  // a reduced run
-  double lot = random_.unit() * total;
-  if ((lot -= profile_.crash_weight) < 0) {
+  Lot lot(random_, total);
+  if (lot.falls_on(profile_.crash_weight)) {
     if (!node.running()) return;
     ++counters_.crashes;
     node.resume();
     node.crash();
     if (random_.chance(profile_.disk_fault_share)) damage_disk(node);
     restart_later(node);
-  } else if ((lot -= profile_.sync_crash_weight) < 0) {
+  } else if (lot.falls_on(profile_.sync_crash_weight)) {
     if (!node.running()) return;
     node.crash_at_sync_point(static_cast<std::uint32_t>(random_.between(1, 6)), [this, &node] {
       ++counters_.sync_point_crashes;
       restart_later(node);
     });
-  } else if ((lot -= profile_.pause_weight) < 0) {
+  } else if (lot.falls_on(profile_.pause_weight)) {
     if (!node.running()) return;
     ++counters_.pauses;
     node.pause();
     world_.schedule_at(world_.now() + some_time(), [&node] {
       if (node.running()) node.resume();
     });
-  } else if (profile_.crash_loop_weight > 0 && (lot -= profile_.crash_loop_weight) < 0) {
+  } else if (lot.falls_on(profile_.crash_loop_weight)) {
     if (!node.running()) return;
     ++counters_.crash_loops;
     node.resume();
     crash_again_and_again(node, random_.between(3, 9));
-  } else if ((lot -= profile_.partition_weight) < 0) {
+  } else if (lot.falls_on(profile_.partition_weight)) {
     ++counters_.partitions;
     for (const auto& peer : nodes_) {
       if (peer->id() == node.id()) continue;

@@ -40,7 +40,8 @@ SimulatedNode::SimulatedNode(NodeId id, transport::sim::World& world, MessageNet
       disk_(random_.fork(), disk_options(profile)),
       damage_(disk_, ring) {
   disk_.set_sync_hook([this](storage::SyncPoint) {
-    if (sync_countdown_ == 0 || --sync_countdown_ > 0) return;
+    if (sync_countdown_ == 0) return;
+    if (--sync_countdown_ > 0) return;
     crash();
     if (const auto then = std::exchange(after_sync_crash_, nullptr)) then();
   });
@@ -225,7 +226,7 @@ void SimulatedNode::ask(NodeId to, const cluster::CopyRequest& request,
 }
 
 template <typename Reply>
-void SimulatedNode::answer(const cluster::RoundRequest& request, Reply reply) {
+void SimulatedNode::answer(const cluster::RoundRequest& request, const Reply& reply) {
   reply(node_->copies().on_round(request));
 }
 template <typename Reply>
@@ -256,7 +257,7 @@ void SimulatedNode::call(NodeId to, const Request& request, RecoveryPeers::Answe
         SimulatedNode* node = directory_(to);
         if (node == nullptr) return;
         node->executor().post([node, request, back] {
-          if (node->ready()) node->template answer<decltype(back)>(request, back);
+          if (node->ready()) node->answer(request, back);
         });
       },
       true);

@@ -91,7 +91,7 @@ class SimulatedNode final : private cluster::PeerSender,
   template <typename Request, typename Reply>
   void call(NodeId to, const Request& request, RecoveryPeers::Answered<Reply> done);
   template <typename Reply>
-  void answer(const cluster::RoundRequest& request, Reply reply);
+  void answer(const cluster::RoundRequest& request, const Reply& reply);
   template <typename Reply>
   void answer(const cluster::CopyRequest& request, Reply reply);
   void receive(NodeId from, const cluster::RequestId& id, const cluster::ReplicaRequest& request,

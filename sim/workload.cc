@@ -1,6 +1,7 @@
 #include "sim/workload.h"
 
 #include <utility>
+#include "sim/lot.h"
 
 namespace grey::sim {
 
@@ -41,13 +42,13 @@ HistoryEvent Client::choose() {
   event.key = static_cast<std::uint32_t>(random_.below(profile_.keys));
   event.invoked = world_.now();
   const ValueNumber own = value_number(number_, sequence_);
-  double lot = random_.unit();
-  if ((lot -= profile_.put_share) < 0) {
+  Lot lot(random_, 1);
+  if (lot.falls_on(profile_.put_share)) {
     event.kind = EventKind::put;
     event.written = own;
-  } else if ((lot -= profile_.remove_share) < 0) {
+  } else if (lot.falls_on(profile_.remove_share)) {
     event.kind = EventKind::remove;
-  } else if ((lot -= profile_.cas_share) < 0) {
+  } else if (lot.falls_on(profile_.cas_share)) {
     event.kind = EventKind::cas;
     event.written = random_.chance(0.1) ? 0 : own;
     event.expected = random_.chance(0.15) ? 0 : shared_.last_seen[event.key];

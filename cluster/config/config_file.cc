@@ -35,8 +35,9 @@ class Reader {
       if (error_) return;
       if (!entry.first.IsScalar()) return bad(entry.first, "a key must be a text");
       const std::string& key = entry.first.Scalar();
-      if (!seen.insert(key).second) return bad(entry.first, "'" + prefix + key + "' twice");
-      read_entry(entry.first, entry.second, prefix + key, prefix);
+      const std::string name = prefix + key;
+      if (!seen.insert(key).second) return bad(entry.first, "'" + name + "' twice");
+      read_entry(entry.first, entry.second, name, prefix);
     }
   }
 

@@ -50,7 +50,8 @@ ValueKind text(Field field) {
 /// One of `choices`.
 template <typename Field>
 ValueKind choice(Field field, std::vector<std::string> choices) {
-  return {[field, choices](NodeConfig& config, const std::string& given) -> Status {
+  return {[field, choices = std::move(choices)](NodeConfig& config,
+                                                const std::string& given) -> Status {
             std::string known;
             for (const std::string& one : choices) {
               if (given == one) {

@@ -6,7 +6,6 @@
 
 namespace grey::cluster {
 
-using breaker::Verdict;
 using breaker::WorkKind;
 
 namespace {
@@ -21,13 +20,13 @@ std::uint64_t flow_of(const rpc::IncomingRequest& request) {
   return client.high ^ client.low;
 }
 
-std::string_view why(Verdict verdict) {
+std::string_view why(breaker::Verdict verdict) {
   switch (verdict) {
-    case Verdict::refuse_full:
+    case breaker::Verdict::refuse_full:
       return "too many operations wait at this node";
-    case Verdict::refuse_delay:
+    case breaker::Verdict::refuse_delay:
       return "the operation would wait for too long at this node";
-    case Verdict::refuse_deadline:
+    case breaker::Verdict::refuse_deadline:
       return "too little time is left for the operation at this node";
     default:
       return {};
@@ -75,11 +74,11 @@ void AdmissionGate::on_request(WorkKind kind, const rpc::IncomingRequest& reques
   if (!queue_.empty()) {
     view = {queue_.size(), queued_bytes_, queue_.flows(), queue_.waiting(flow_of(request))};
   }
-  switch (const Verdict verdict =
+  switch (const breaker::Verdict verdict =
               admission_.on_arrival(kind, request.deadline, view, parked(), now)) {
-    case Verdict::start:
+    case breaker::Verdict::start:
       return start(kind, request, std::move(responder));
-    case Verdict::wait:
+    case breaker::Verdict::wait:
       return keep_waiting(kind, request, std::move(responder));
     default:
       return refuse(verdict, responder);
@@ -117,8 +116,8 @@ void AdmissionGate::on_answered(std::uint64_t cookie, ErrorCode code) {
   if (!queue_.empty()) post_pump();
 }
 
-void AdmissionGate::refuse(Verdict verdict, rpc::Responder& responder) {
-  if (verdict == Verdict::expired) {
+void AdmissionGate::refuse(breaker::Verdict verdict, rpc::Responder& responder) {
+  if (verdict == breaker::Verdict::expired) {
     // Its owner may be gone: then this says nothing to nobody.
     const bool cancelled = responder.is_cancelled();
     (void)responder.refuse(cancelled ? ErrorCode::cancelled : ErrorCode::deadline_exceeded);
@@ -142,7 +141,7 @@ void AdmissionGate::keep_waiting(WorkKind kind, const rpc::IncomingRequest& requ
     std::optional<Waiting> victim = account(queue_.take_from_one_longer_than(flow));
     if (!victim) break;
     admission_.displaced();
-    refuse(Verdict::refuse_full, victim->responder);
+    refuse(breaker::Verdict::refuse_full, victim->responder);
   }
   if (sweep_timer_ == 0) sweep();
 }
@@ -153,10 +152,10 @@ std::optional<AdmissionGate::Waiting> AdmissionGate::account(std::optional<Waiti
 }
 
 void AdmissionGate::take_turn(Waiting waiting) {
-  const Verdict verdict = admission_.on_turn(waiting.kind, waiting.arrived, waiting.wait_until,
-                                             waiting.request.deadline(),
-                                             waiting.responder.is_cancelled(), executor_->now());
-  if (verdict != Verdict::start) return refuse(verdict, waiting.responder);
+  const breaker::Verdict verdict = admission_.on_turn(
+      waiting.kind, waiting.arrived, waiting.wait_until, waiting.request.deadline(),
+      waiting.responder.is_cancelled(), executor_->now());
+  if (verdict != breaker::Verdict::start) return refuse(verdict, waiting.responder);
   start(waiting.kind, waiting.request.view(), std::move(waiting.responder));
 }
 

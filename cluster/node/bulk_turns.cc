@@ -1,20 +1,19 @@
 #include "cluster/node/bulk_turns.h"
 
 #include <utility>
+#include "cluster/node/retry_after.h"
 
 namespace grey::cluster {
 
 using flowcontrol::WorkLane;
 
-namespace {
-constexpr std::uint32_t retry_after_ms = 50;
-}  // namespace
-
 void BulkTurns::on_request(const rpc::IncomingRequest& request, rpc::Responder responder) {
   Unit unit{OwnedRequest(request), std::move(responder)};
   if (!queue_.push(WorkLane::bulk, std::move(unit))) {
     ++counters_.refused;
-    (void)unit.responder.refuse(ErrorCode::overloaded, "too much bulk work waits", retry_after_ms);
+    // NOLINTNEXTLINE(bugprone-use-after-move): a queue that is full leaves it untouched
+    (void)unit.responder.refuse(ErrorCode::overloaded, "too much bulk work waits",
+                                overloaded_retry_after_ms);
     return;
   }
   post_turn();

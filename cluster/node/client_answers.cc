@@ -1,15 +1,13 @@
 #include "cluster/node/client_answers.h"
 
 #include "base/send_batch.h"
+#include "cluster/node/retry_after.h"
 #include "cluster/node/wire_ballot.h"
 #include "protocol/data_messages.h"
 
 namespace grey::cluster {
 
 namespace {
-
-// Of a bound behind the gate: too many writes of one key, or changes that are not durable yet.
-constexpr std::uint32_t overloaded_retry_after_ms = 50;
 
 protocol::WireHint hint_of(const auto& result) {
   protocol::WireHint hint;
@@ -64,6 +62,7 @@ void answer_operation(OperationKind kind, bool wants_value, const OperationResul
   encode_head(reply, head);
   protocol::ResponseOptions options;
   options.code = result.error;
+  // By a bound behind the gate: too many writes of one key, or changes that are not durable yet.
   if (result.error == ErrorCode::overloaded) options.retry_after_ms = overloaded_retry_after_ms;
   (void)responder.answer(options, {head, {}});
 }

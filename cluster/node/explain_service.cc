@@ -13,7 +13,7 @@ namespace {
 
 // A replica that says nothing for so long is told as one that does not answer.
 constexpr Duration patience_max = std::chrono::seconds(2);
-constexpr std::uint32_t reply_overhead_bytes = 1024;
+constexpr std::uint32_t explanation_overhead_bytes = 1024;
 
 }  // namespace
 
@@ -68,7 +68,7 @@ void ExplainService::ask(std::uint64_t id, std::size_t replica, NodeId node,
   options.method = method_of(request);
   options.deadline = deadline;
   options.reply_bytes_max =
-      reply_overhead_bytes + static_cast<std::uint32_t>(limits_.value_bytes_max);
+      explanation_overhead_bytes + static_cast<std::uint32_t>(limits_.value_bytes_max);
   options.bypass_breaker = true;  // it is to be found out how the replica is
   links_.call(node, protocol::Lane::data, options, {head, value},
               [this, alive = std::weak_ptr(alive_), id, replica](const rpc::Reply& reply) {

@@ -5,6 +5,7 @@
 
 #include "cluster/listing/scan_messages.h"
 #include "cluster/node/peer_messages.h"
+#include "cluster/node/retry_after.h"
 #include "cluster/ring/token.h"
 #include "protocol/list_messages.h"
 #include "protocol/messages.h"
@@ -14,7 +15,6 @@ namespace grey::cluster {
 namespace {
 
 constexpr std::uint32_t scan_answer_overhead_bytes = 16u << 10;
-constexpr std::uint32_t overloaded_retry_after_ms = 50;
 
 }  // namespace
 

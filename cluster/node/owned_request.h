@@ -19,7 +19,7 @@ class OwnedRequest {
     rpc::IncomingRequest view = request_;
     view.tenant = tenant_;
     view.trace.baggage = baggage_;
-    if (view.chunked.size() == 0) view.body = body_;
+    if (view.chunked.empty()) view.body = body_;
     return view;
   }
   MonotonicTime deadline() const noexcept { return request_.deadline; }

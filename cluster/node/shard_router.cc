@@ -122,7 +122,7 @@ template void ShardRouter::compare(const StatesRequest&, ComparisonAnswers::Done
 template void ShardRouter::compare(const MissedRequest&, ComparisonAnswers::Done);
 
 void ShardRouter::copy(const RoundRequest& request, ComparisonAnswers::Done done) {
-  const auto answer = [request](StoreNode& store, auto reply) {
+  const auto answer = [request](StoreNode& store, auto& reply) {
     const auto round = store.copies().on_round(request);
     if (!round) return reply(std::unexpected(round.error()));
     Bytes body;
@@ -130,9 +130,9 @@ void ShardRouter::copy(const RoundRequest& request, ComparisonAnswers::Done done
     reply(std::move(body));
   };
   const std::uint16_t holder = shard_of(request.range, shard_.count);
-  if (holder == shard_.index) return answer(store_, std::move(done));
-  ask<Result<Bytes>>(holder, std::move(done), [answer](ShardRouter& there, auto reply) {
-    answer(there.store_, std::move(reply));
+  if (holder == shard_.index) return answer(store_, done);
+  ask<Result<Bytes>>(holder, std::move(done), [answer](ShardRouter& there, const auto& reply) {
+    answer(there.store_, reply);
   });
 }
 
@@ -172,7 +172,9 @@ void ShardRouter::status(bool with_ranges,
           gathered->shards[shard] = std::move(status);
           if (--gathered->missing == 0) gathered->done(merge_status(std::move(gathered->shards)));
         },
-        [with_ranges](ShardRouter& there, auto reply) { reply(there.own_status_(with_ranges)); });
+        [with_ranges](ShardRouter& there, const auto& reply) {
+          reply(there.own_status_(with_ranges));
+        });
   }
 }
 

@@ -15,7 +15,7 @@ namespace grey::cluster {
 namespace {
 
 constexpr std::size_t page_records = 256;
-constexpr Duration pause_after_failure = std::chrono::milliseconds(100);
+constexpr Duration pause_after_failed_count = std::chrono::milliseconds(100);
 // A leaf goes back to the disk after one to two of these without a change.
 constexpr Duration rest_period = std::chrono::minutes(2);
 
@@ -290,7 +290,7 @@ void LeafKeeper::read_page(const RecordSpan& span) {
                 began = executor_.now()](const Result<std::vector<RecordPage>>& pages) {
                  if (alive.expired()) return;
                  // Foreground work goes first: half of the time at least nothing is read here.
-                 const Duration pause = pages ? executor_.now() - began : pause_after_failure;
+                 const Duration pause = pages ? executor_.now() - began : pause_after_failed_count;
                  if (!pages) ++counters_.pages_failed;
                  std::optional<RecordSpan> ahead;
                  if (pages) {

@@ -13,7 +13,7 @@ namespace grey::cluster {
 namespace {
 
 // A job must not keep one of the engine's threads, or much memory, for long.
-constexpr std::size_t scan_bytes_max = 1u << 20;
+constexpr std::size_t copy_scan_bytes_max = 1u << 20;
 constexpr std::size_t read_bytes_max = 8u << 20;
 constexpr std::size_t promises_at_once = 1'000;
 
@@ -38,7 +38,7 @@ Result<std::optional<RecordPlace>> for_each_record(storage::BlockingReader& read
                                  record_storage_key);
   std::size_t bytes = 0;
   while (true) {
-    const auto page = reader.scan(first, last, copy_limit::records, scan_bytes_max);
+    const auto page = reader.scan(first, last, copy_limit::records, copy_scan_bytes_max);
     if (!page) return std::unexpected(page.error());
     for (std::size_t i = 0; i < page->entries.size(); ++i) {
       const auto& [key, stored] = page->entries[i];
@@ -60,7 +60,7 @@ Status for_each_promise(storage::BlockingReader& reader, const RecordSpan& span,
   auto [first, last] = bounds_in(span, promise_storage_bounds(span.tokens.first, span.tokens.last),
                                  promise_storage_key);
   while (true) {
-    const auto page = reader.scan(first, last, promises_at_once, scan_bytes_max);
+    const auto page = reader.scan(first, last, promises_at_once, copy_scan_bytes_max);
     if (!page) return std::unexpected(page.error());
     for (const auto& [key, stored] : page->entries) {
       auto name = parse_promise_storage_key(key);

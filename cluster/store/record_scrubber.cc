@@ -13,9 +13,9 @@ namespace grey::cluster {
 
 namespace {
 
-constexpr std::size_t page_entries = 256;
-constexpr std::size_t page_bytes = 256u << 10;
-constexpr Duration pause_after_failure = std::chrono::seconds(10);
+constexpr std::size_t scrubbed_page_entries = 256;
+constexpr std::size_t scrubbed_page_bytes = 256u << 10;
+constexpr Duration pause_after_failed_page = std::chrono::seconds(10);
 /// It rests for so many times as long as a page has taken, at least.
 constexpr int rest_factor = 2;
 /// Of the interval, for one pass: something may come in meanwhile.
@@ -91,7 +91,8 @@ void RecordScrubber::next_page() {
   auto page = std::make_shared<Page>();
   engine_.run(
       [page, part = parts_[part_]](storage::BlockingReader& reader) -> Result<Bytes> {
-        const auto found = reader.scan(part.first, part.last, page_entries, page_bytes);
+        const auto found =
+            reader.scan(part.first, part.last, scrubbed_page_entries, scrubbed_page_bytes);
         if (!found) return std::unexpected(found.error());
         *page = check(part, *found);
         return Bytes();
@@ -99,7 +100,7 @@ void RecordScrubber::next_page() {
       [this, alive = std::weak_ptr(alive_), page](const Result<Bytes>& read) {
         if (alive.expired()) return;
         if (read) return on_page(*page);
-        schedule(pause_after_failure, &RecordScrubber::next_page);
+        schedule(pause_after_failed_page, &RecordScrubber::next_page);
       });
 }
 

@@ -13,8 +13,6 @@ namespace grey::cluster {
 
 namespace {
 
-constexpr std::size_t room = storage::record_frame_bytes;
-
 Bytes seal(ByteView key, Bytes payload, std::uint16_t version) {
   storage::seal_record_in_place(version, key, payload);
   return payload;
@@ -117,7 +115,7 @@ void Replica::refuse(ErrorCode error, ReplyCallback&& reply) const {
   ReplicaReply answer;
   answer.error = error;
   answer.epoch = options_.epoch;
-  reply(std::move(answer));
+  reply(answer);
 }
 
 void Replica::when_durable(Task task) {
@@ -211,14 +209,16 @@ void Replica::serve_range(const ReplicaRequest& request, ReplyCallback&& reply) 
 
 BatchNumber Replica::write_range(RangeToken range, const RangeState& state) {
   Bytes key = range_storage_key(range);
-  Bytes value = seal(key, encode_range_state(state, room), version_of(state));
+  Bytes value =
+      seal(key, encode_range_state(state, storage::record_frame_bytes), version_of(state));
   open_batch_.put(key, std::move(value));
   return range_states_[range].changed_in = join_batch();
 }
 
 void Replica::write_promise(Entry& entry) {
   Bytes key = promise_storage_key(entry.key);
-  Bytes value = seal(key, encode_promise(entry.state.promised, room), promise_version);
+  Bytes value =
+      seal(key, encode_promise(entry.state.promised, storage::record_frame_bytes), promise_version);
   open_batch_.put(key, std::move(value));
   entry.promise_stored = true;
   entry.changed_in = join_batch();
@@ -309,7 +309,7 @@ void Replica::when_settled(Task task) {
 void Replica::gate(BatchNumber batch, ReplicaReply&& answer, ReplyCallback&& reply) {
   const bool is_durable =
       batch <= durable_number_ || options_.bugs.has(PlantedBug::answered_before_durable);
-  if (is_durable) return reply(std::move(answer));
+  if (is_durable) return reply(answer);
   gated_.add({batch, std::move(answer), std::move(reply), executor_.now()});
 }
 
@@ -322,7 +322,7 @@ void Replica::on_committed(BatchNumber batch, const Status& status) {
   while (gated_.has_one_up_to(durable_number_)) {
     GatedAnswers::Gated next = gated_.take_first();
     next.answer.commit_wait = executor_.now() - next.since;
-    next.reply(std::move(next.answer));
+    next.reply(next.answer);
     if (alive.expired() || failed_) return;
   }
   evict();

@@ -132,7 +132,7 @@ void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCal
     ReplicaReply refusal;
     refusal.error = ErrorCode::not_replica;
     refusal.epoch = ring_.topology().epoch;
-    return reply(std::move(refusal));
+    return reply(refusal);
   }
   if (const Ballot* ballot = key_ballot_of(request)) {
     coordinator_.note_foreign_ballot(request.range, request.key.packed, *ballot);
@@ -145,7 +145,7 @@ void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCal
     if (!alive.expired()) {
       coordinator_.note_range_promise(token, answer.range_promise, executor_.now());
     }
-    reply(std::move(answer));
+    reply(answer);
   });
 }
 

@@ -84,11 +84,12 @@ ClientProcess::~ClientProcess() = default;
 void ClientProcess::run(const HistoryEvent& operation, Duration timeout, Done done) {
   const MonotonicTime deadline = world_.now() + timeout;
   transport_.post([this, operation, deadline, done = std::move(done)] {
-    table_.start(operation.sequence, type_of(operation.kind), key_bytes(operation.key), deadline,
-                 payload_of(operation), {},
-                 [this, operation, deadline, done](const client::FlowResult& result, Bytes value) {
-                   on_result(operation, deadline, done, result, value);
-                 });
+    table_.start(
+        operation.sequence, type_of(operation.kind), key_bytes(operation.key), deadline,
+        payload_of(operation), {},
+        [this, operation, deadline, done](const client::FlowResult& result, const Bytes& value) {
+          on_result(operation, deadline, done, result, value);
+        });
   });
 }
 

@@ -1,6 +1,7 @@
 #include "sim/full_stack/nemesis.h"
 
 #include "sim/full_stack/client_process.h"
+#include "sim/lot.h"
 
 namespace grey::sim::full_stack {
 
@@ -68,9 +69,9 @@ void Nemesis::strike() {
   NodeProcess& node = *nodes_[random_.below(nodes_.size())];
   double total = 0;
   for (const Strike& strike : strikes) total += strike.weight;
-  double lot = random_.unit() * total;
+  Lot lot(random_, total);
   for (const Strike& strike : strikes) {
-    if ((lot -= strike.weight) >= 0) continue;
+    if (!lot.falls_on(strike.weight)) continue;
     if (node.running()) (this->*strike.run)(node);
     return;
   }

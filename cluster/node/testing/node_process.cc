@@ -44,7 +44,8 @@ NodeProcess::NodeProcess(transport::sim::World& world, NodeConfig config, Random
                                             std::make_shared<spdlog::sinks::null_sink_st>())) {
   log_->set_level(spdlog::level::off);
   disk_.set_sync_hook([this](storage::SyncPoint) {
-    if (sync_countdown_ == 0 || --sync_countdown_ > 0) return;
+    if (sync_countdown_ == 0) return;
+    if (--sync_countdown_ > 0) return;
     kill();
     if (const auto then = std::exchange(after_sync_kill_, nullptr)) then();
   });
