@@ -237,7 +237,7 @@ detail::ClientPtr make_client(boost::asio::any_io_executor executor, client::Con
 
 }  // namespace
 
-Client::Client(boost::asio::any_io_executor executor, Options options) {
+Client::Client(boost::asio::any_io_executor executor, const Options& options) {
   auto config = client::Config::make(options);
   if (!config) throw std::invalid_argument(config.error().message());
   impl_ = make_client(std::move(executor), std::move(*config));

@@ -47,7 +47,7 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   OperationTable(transport::Transport& transport, Config config,
                  std::function<void()> on_topology = {});
   /// What is under way is dropped unreported; see shut_down().
-  ~OperationTable();
+  ~OperationTable() override;
   OperationTable(const OperationTable&) = delete;
   OperationTable& operator=(const OperationTable&) = delete;
 

@@ -13,9 +13,9 @@ namespace grey {
 
 class SyncClient::Impl {
  public:
-  explicit Impl(Options options)
+  explicit Impl(const Options& options)
       : context_(std::make_shared<boost::asio::io_context>(1)),
-        client_(std::in_place, *context_, std::move(options)) {
+        client_(std::in_place, *context_, options) {
     thread_ = std::thread([context = context_] { context->run(); });
   }
   ~Impl() {
@@ -58,7 +58,7 @@ class SyncClient::Impl {
   std::thread thread_;
 };
 
-SyncClient::SyncClient(Options options) : impl_(std::make_unique<Impl>(std::move(options))) {}
+SyncClient::SyncClient(const Options& options) : impl_(std::make_unique<Impl>(options)) {}
 SyncClient::~SyncClient() = default;
 Client& SyncClient::async() noexcept { return impl_->client(); }
 
@@ -107,7 +107,7 @@ WriteResult SyncClient::cas_remove(std::string key, Expect expect, boost::system
 
 ListPage SyncClient::list(std::string prefix, boost::system::error_code& ec, ListOptions options) {
   return impl_->wait<ListPage>(ec, [&](auto handler) {
-    impl_->client().async_list(std::move(prefix), std::move(options), std::move(handler));
+    impl_->client().async_list(std::move(prefix), options, std::move(handler));
   });
 }
 

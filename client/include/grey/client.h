@@ -113,10 +113,10 @@ class Client {
  public:
   /// Starts to connect. Throws std::invalid_argument if the options cannot work, and
   /// boost::system::system_error if the system has no descriptors left.
-  Client(boost::asio::any_io_executor executor, Options options);
+  Client(boost::asio::any_io_executor executor, const Options& options);
   /// The same, on a context's executor.
-  Client(boost::asio::io_context& context, Options options)
-      : Client(boost::asio::any_io_executor(context.get_executor()), std::move(options)) {}
+  Client(boost::asio::io_context& context, const Options& options)
+      : Client(boost::asio::any_io_executor(context.get_executor()), options) {}
   /// Ends what is under way; blocks for nothing and never throws.
   ~Client();
   /// Takes over the other's operations; the other may only be destroyed or assigned to then.

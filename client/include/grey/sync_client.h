@@ -21,7 +21,7 @@ namespace grey {
 class SyncClient {
  public:
   /// Throws as Client's constructor does.
-  explicit SyncClient(Options options);
+  explicit SyncClient(const Options& options);
   /// Ends what is under way; waits for its thread, never for the network.
   ~SyncClient();
   SyncClient(const SyncClient&) = delete;
