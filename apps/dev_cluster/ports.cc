@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 
 #include "base/random.h"
+#include "base/system_message.h"
 
 namespace grey::dev {
 
@@ -59,7 +59,7 @@ Result<ReservedPorts> ReservedPorts::make(std::size_t count) {
     ports.numbers_.push_back(port);
   }
   if (ports.numbers_.size() < count) {
-    return fail(ErrorCode::transport_io, std::string("no free port: ") + std::strerror(error));
+    return fail(ErrorCode::transport_io, "no free port: " + system_message(error));
   }
   return ports;
 }

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <cstring>
 #include <thread>
+#include "base/system_message.h"
 
 namespace grey::dev {
 
@@ -17,7 +18,7 @@ Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string
   for (const std::string& argument : arguments) argv.push_back(const_cast<char*>(argument.c_str()));
   argv.push_back(nullptr);
   const int log = ::open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (log < 0) return fail(ErrorCode::file_error, log_file + ": " + std::strerror(errno));
+  if (log < 0) return fail(ErrorCode::file_error, log_file + ": " + system_message(errno));
   const pid_t parent = ::getpid();
   const pid_t pid = ::fork();
   if (pid == 0) {
@@ -26,7 +27,7 @@ Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string
     ::setpgid(0, 0);
     sigset_t none;  // what the parent waits for is not the child's to ignore
     sigemptyset(&none);
-    ::sigprocmask(SIG_SETMASK, &none, nullptr);
+    ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
     ::dup2(log, STDOUT_FILENO);
     ::dup2(log, STDERR_FILENO);
     // A socket that a child had, too, would stay open when the parent closes it.
@@ -36,14 +37,15 @@ Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string
   }
   const int error = errno;
   ::close(log);
-  if (pid < 0) return fail(ErrorCode::file_error, std::string("fork: ") + std::strerror(error));
+  if (pid < 0) return fail(ErrorCode::file_error, "fork: " + system_message(error));
   return pid;
 }
 
 std::string describe_end(int status) {
   if (!WIFSIGNALED(status)) return "exit status " + std::to_string(WEXITSTATUS(status));
   const int signal = WTERMSIG(status);
-  return "killed by signal " + std::to_string(signal) + " (" + ::strsignal(signal) + ")";
+  const char* const name = ::sigdescr_np(signal);
+  return "killed by signal " + std::to_string(signal) + " (" + (name ? name : "unknown") + ")";
 }
 
 bool wait_for_end(pid_t pid, std::chrono::milliseconds timeout) {

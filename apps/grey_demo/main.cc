@@ -18,6 +18,7 @@
 #include "apps/tree_copy/progress.h"
 #include "apps/tree_copy/tree_copy.h"
 #include "base/clock.h"
+#include "base/seconds.h"
 
 namespace {
 
@@ -91,7 +92,7 @@ void print_report(const Report& puts, const Report& gets, const Fault& fault,
   };
   const auto number = [](std::uint64_t n) { return std::to_string(n); };
   const auto rate = [](const Report& r) {
-    const double s = std::chrono::duration<double>(r.took).count();
+    const double s = in_seconds(r.took);
     return s > 0 ? std::to_string(static_cast<std::uint64_t>(static_cast<double>(r.operations) / s))
                  : "-";
   };
@@ -134,6 +135,7 @@ bool show_repair(const std::vector<std::string>& endpoints, const Fault& fault) 
   command += " repair status";
   std::printf("\n$ greyctl repair status --wait 2m\n");
   std::fflush(stdout);
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): glibc's is safe, see system(3)
   if (std::system((command + " --wait 2m").c_str()) != 0) return false;
   std::FILE* const answer = ::popen((command + " -o json").c_str(), "r");
   if (answer == nullptr) return false;
@@ -168,7 +170,7 @@ int run(const std::string& source, dev::DevClusterOptions options, std::size_t c
   client_options.tenant = "demo";
   client_options.timeout = std::chrono::seconds(30);
   const std::vector<std::string> endpoints = client_options.seeds;
-  SyncClient client(std::move(client_options));
+  SyncClient client(client_options);
   const tree_copy::CopyOptions copy{.prefix = "", .concurrency = concurrency};
   Fault fault;
   const Report puts = import_with_fault(*cluster, client, *tree, copy, fault);

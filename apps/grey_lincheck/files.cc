@@ -2,8 +2,8 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <memory>
+#include "base/system_message.h"
 
 namespace grey::lincheck_program {
 namespace {
@@ -11,7 +11,7 @@ namespace {
 using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
 std::unexpected<Error> file_failed(const std::string& path) {
-  return fail(ErrorCode::file_error, path + ": " + std::strerror(errno));
+  return fail(ErrorCode::file_error, path + ": " + system_message(errno));
 }
 
 }  // namespace

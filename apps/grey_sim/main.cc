@@ -9,6 +9,7 @@
 #include "apps/grey_sim/totals.h"
 #include "apps/progress_line/progress_line.h"
 #include "base/clock.h"
+#include "base/seconds.h"
 #include "sim/lincheck/formats/formats.h"
 #include "sim/linearizability.h"
 
@@ -208,7 +209,7 @@ int main(int argc, char** argv) {
     }
   }
   line.clear();
-  const double wall_s = std::chrono::duration<double>(line.elapsed()).count();
+  const double wall_s = in_seconds(line.elapsed());
   const auto summary = totals.to_json(wall_s);
   if (arguments.json) {
     std::printf("%s\n", summary.dump(2).c_str());

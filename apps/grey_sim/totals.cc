@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "base/error.h"
+#include "base/seconds.h"
 
 namespace grey::sim {
 
@@ -102,7 +103,7 @@ void Totals::add(const full_stack::FullRunReport& run) {
 }
 
 nlohmann::ordered_json Totals::to_json(double wall_s) const {
-  const double simulated_s = std::chrono::duration<double>(simulated_).count();
+  const double simulated_s = in_seconds(simulated_);
   nlohmann::ordered_json out = {{"seeds", seeds_},
                                 {"violations", violations_},
                                 {"operations", operations_},
@@ -118,7 +119,7 @@ nlohmann::ordered_json Totals::to_json(double wall_s) const {
     out["async_answers"] = workload_.async;
     out["stale_reads"] = workload_.stale_reads;
   } else {
-    out["slowest_ms"] = std::chrono::duration<double, std::milli>(slowest_).count();
+    out["slowest_ms"] = in_milliseconds(slowest_);
   }
   out["events"] = events_;
   out["simulated_s"] = simulated_s;

@@ -103,7 +103,7 @@ void Referee::remember(const KeyHistory& history) {
 }
 
 std::string Referee::keep(const KeyHistory& history, const std::string& what) {
-  const std::string text = history.key + ": " + what;
+  std::string text = history.key + ": " + what;
   const std::size_t files = findings_.violations.size() + findings_.undecided.size();
   if (files >= files_max) return text;
   const std::string path = file_prefix_ + std::to_string(files + 1) + ".jsonl";

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdio>
 #include <nlohmann/json.hpp>
+#include "base/seconds.h"
 
 namespace grey::torture {
 
@@ -20,8 +21,6 @@ struct Row {
   Silence worst_home{};
   Duration recovery{};  // the longest
 };
-
-double seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 void add(Silence& all, const Silence& one) {
   all.longest = std::max(all.longest, one.longest);
@@ -59,7 +58,8 @@ std::vector<Row> rows_of(const RunReport& report) {
 std::string shown(const Silence& silence) {
   if (silence.longest == Duration::zero()) return "-";
   char text[64];
-  std::snprintf(text, sizeof text, "%.1f (%.1f)", seconds(silence.longest), seconds(silence.total));
+  std::snprintf(text, sizeof text, "%.1f (%.1f)", in_seconds(silence.longest),
+                in_seconds(silence.total));
   return text;
 }
 
@@ -70,7 +70,7 @@ std::string line(const char* format, auto... values) {
 }
 
 nlohmann::ordered_json json_of(const Silence& silence) {
-  return {{"longest_s", seconds(silence.longest)}, {"mean_total_s", seconds(silence.total)}};
+  return {{"longest_s", in_seconds(silence.longest)}, {"mean_total_s", in_seconds(silence.total)}};
 }
 
 unsigned long long number(std::uint64_t value) { return value; }
@@ -88,7 +88,7 @@ std::string table_of(const RunReport& report) {
     const bool is_calm = row.name == no_fault;
     const std::string before = is_calm ? "" : line("%.0f", row.per_s_before);
     const std::string harmed = is_calm ? "" : std::to_string(row.harmed);
-    const std::string recovery = is_calm ? "" : line("%.1f", seconds(row.recovery));
+    const std::string recovery = is_calm ? "" : line("%.1f", in_seconds(row.recovery));
     out += line("%-13s %5llu %9s  %6s %6.0f  %13s %13s %9s\n", row.name.c_str(), number(row.times),
                 harmed.c_str(), before.c_str(), row.per_s, shown(row.everybody).c_str(),
                 shown(row.worst_home).c_str(), recovery.c_str());
@@ -97,7 +97,7 @@ std::string table_of(const RunReport& report) {
   out += line(
       "\n%llu operations in %.0f s; unknown outcomes %llu, refused %llu, reads without "
       "answer %llu\n",
-      number(counts.operations), seconds(report.length), number(counts.unknown),
+      number(counts.operations), in_seconds(report.length), number(counts.unknown),
       number(counts.not_applied), number(counts.unanswered));
   out += line("%llu histories of keys checked: %zu violations, %zu undecided\n",
               number(report.findings.keys), report.findings.violations.size(),
@@ -123,11 +123,11 @@ std::string json_of(const RunReport& report) {
                         {"operations_per_s", row.per_s},
                         {"no_success", json_of(row.everybody)},
                         {"no_success_worst_home", json_of(row.worst_home)},
-                        {"recovery_longest_s", seconds(row.recovery)}};
+                        {"recovery_longest_s", in_seconds(row.recovery)}};
   }
   const nlohmann::ordered_json out = {{"seed", report.seed},
                                       {"nodes", report.nodes},
-                                      {"seconds", seconds(report.length)},
+                                      {"seconds", in_seconds(report.length)},
                                       {"operations", report.counts.operations},
                                       {"outcomes_unknown", report.counts.unknown},
                                       {"refused", report.counts.not_applied},

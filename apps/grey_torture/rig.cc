@@ -7,10 +7,11 @@
 
 #include <cerrno>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
 
 #include "apps/dev_cluster/process.h"
+#include "base/environment.h"
+#include "base/system_message.h"
 
 namespace grey::torture {
 
@@ -35,7 +36,7 @@ Result<FaultControl*> map_control(const std::string& path) {
   }
   const int error = errno;
   if (file >= 0) ::close(file);
-  if (page == MAP_FAILED) return fail(ErrorCode::file_error, path + ": " + std::strerror(error));
+  if (page == MAP_FAILED) return fail(ErrorCode::file_error, path + ": " + system_message(error));
   return static_cast<FaultControl*>(page);
 }
 
@@ -79,12 +80,11 @@ std::vector<std::string> Rig::launcher(std::uint32_t node) const {
   if (hosts_) words = hosts_->entrance(node);
   if (controls_.empty()) return words;
   // Sanitizers insist on being the first library, and can do without.
-  const char* sanitizer = std::getenv("ASAN_OPTIONS");
+  const std::string sanitizer = environment_variable("ASAN_OPTIONS").value_or("");
   for (const std::string& word :
        {std::string("/usr/bin/env"), "LD_PRELOAD=" + settings_.fault_layer,
         std::string(fault_file_variable) + "=" + fault_file(node),
-        "ASAN_OPTIONS=" + std::string(sanitizer != nullptr ? sanitizer : "") +
-            ":verify_asan_link_order=0"}) {
+        "ASAN_OPTIONS=" + sanitizer + ":verify_asan_link_order=0"}) {
     words.push_back(word);
   }
   return words;

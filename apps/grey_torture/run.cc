@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "apps/grey_torture/final_reads.h"
+#include "base/seconds.h"
 #include "protocol/node_status.h"
 
 namespace grey::torture {
@@ -20,8 +21,6 @@ namespace {
 /// A node that has lost its disk needs the longest.
 constexpr Duration recovery_max = seconds(120);
 constexpr Duration glance = milliseconds(50);
-
-double in_seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 std::string name_of(const Episode& episode) {
   std::string name;

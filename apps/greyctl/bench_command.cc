@@ -28,7 +28,7 @@ constexpr std::size_t closed_loop_outstanding = 16;
 // The names have their ten digits besides.
 constexpr std::size_t prefix_bytes_max = 256;
 
-struct Arguments {
+struct BenchArguments {
   std::string workload = "ycsb-a";
   double rate = 0;
   std::size_t outstanding = 0;
@@ -105,7 +105,7 @@ std::vector<std::pair<std::string, std::string>> environment_of(const Context& c
           {"timeout of an operation", tree_copy::show(context.settings().timeout)}};
 }
 
-Result<load::BenchOptions> options_of(const Arguments& arguments, const Clock& clock) {
+Result<load::BenchOptions> options_of(const BenchArguments& arguments, const Clock& clock) {
   load::BenchOptions options;
   options.mix = load::find_workload(arguments.workload);
   if (options.mix == nullptr) {
@@ -148,7 +148,7 @@ BenchReport report_of(const load::BenchOptions& options) {
           .started = utc_now()};
 }
 
-ExitCode run_bench(const Context& context, const Arguments& arguments) {
+ExitCode run_bench(const Context& context, const BenchArguments& arguments) {
   const SystemClock clock;
   auto options = options_of(arguments, clock);
   if (!options) return context.report(options.error());
@@ -228,7 +228,7 @@ Exit status 8: the outcome of a write is unknown; 9: operations failed, or were 
 
 void add_bench_command(CLI::App& app, Run& chosen) {
   CLI::App* command = app.add_subcommand("bench", "Measure throughput and latencies under load");
-  const auto arguments = std::make_shared<Arguments>();
+  const auto arguments = std::make_shared<BenchArguments>();
   command->add_option("--workload", arguments->workload, "what to do, see below")
       ->check(CLI::IsMember(workload_names()))
       ->capture_default_str();

@@ -9,7 +9,8 @@ namespace grey::ctl {
 namespace {
 
 ExitCode run_config_explain(const Context& context) {
-  const char* secret = std::getenv("GREY_CLIENT_SECRET");
+  // Not environment_variable(), whose copy of the secret nobody would wipe.
+  const char* secret = std::getenv("GREY_CLIENT_SECRET");  // NOLINT(concurrency-mt-unsafe)
   const bool has_secret = secret != nullptr && *secret != '\0';
   return context.print({.out = print_settings(context.settings(), has_secret, context.format())});
 }

@@ -5,12 +5,12 @@
 #include <boost/system/system_error.hpp>
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <stdexcept>
 
 #include <grey/error.h>
 
 #include "apps/secrets/secrets.h"
+#include "base/system_message.h"
 
 namespace grey::ctl {
 
@@ -48,7 +48,7 @@ Result<std::unique_ptr<SyncClient>> Context::connect() const {
   if (!secret) return std::unexpected(std::move(secret.error()));
   options.secret = std::string(secret->reveal());
   try {
-    return std::make_unique<SyncClient>(std::move(options));
+    return std::make_unique<SyncClient>(options);
   } catch (const std::invalid_argument& error) {
     return fail(ErrorCode::config_bad_value, error.what());
   } catch (const boost::system::system_error& error) {
@@ -72,7 +72,7 @@ ExitCode Context::report(const Problem& problem) const {
 
 ExitCode Context::print(const Printed& printed, ExitCode code) const {
   if (!write_all(stdout, printed.out)) {
-    return report(Error{ErrorCode::file_error, std::string("stdout: ") + std::strerror(errno)});
+    return report(Error{ErrorCode::file_error, "stdout: " + system_message(errno)});
   }
   write_all(stderr, printed.err);
   return code;

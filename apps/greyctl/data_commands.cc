@@ -15,7 +15,7 @@ namespace {
 
 using boost::system::error_code;
 
-struct Arguments {
+struct DataArguments {
   std::string key;
   std::string value;
   std::string file;
@@ -34,7 +34,7 @@ struct Arguments {
 Error usage(std::string what) { return {ErrorCode::usage, std::move(what)}; }
 
 /// From the argument, the file, or stdin.
-Result<std::string> value_of(const Arguments& arguments) {
+Result<std::string> value_of(const DataArguments& arguments) {
   if (arguments.has_value && arguments.has_file) {
     return std::unexpected(usage("give the value or --file, not both"));
   }
@@ -46,7 +46,7 @@ Result<std::string> value_of(const Arguments& arguments) {
   return arguments.value;
 }
 
-Result<Expect> expectation_of(const Arguments& arguments) {
+Result<Expect> expectation_of(const DataArguments& arguments) {
   const int given = (arguments.expect_absent ? 1 : 0) + (arguments.expect_value ? 1 : 0) +
                     (arguments.expect_version ? 1 : 0);
   if (given != 1) {
@@ -64,7 +64,7 @@ Result<Expect> expectation_of(const Arguments& arguments) {
   return Expect::version(*version);
 }
 
-Result<GetOptions> get_options(const Arguments& arguments) {
+Result<GetOptions> get_options(const DataArguments& arguments) {
   GetOptions options;
   const std::string level = arguments.level.value_or("majority");
   if (level == "all") {
@@ -78,7 +78,7 @@ Result<GetOptions> get_options(const Arguments& arguments) {
   return options;
 }
 
-Result<WriteOptions> write_options(const Arguments& arguments) {
+Result<WriteOptions> write_options(const DataArguments& arguments) {
   WriteOptions options;
   const std::string level = arguments.level.value_or("majority");
   if (level == "all") {
@@ -100,7 +100,7 @@ Result<WriteOptions> write_options(const Arguments& arguments) {
   return options;
 }
 
-ExitCode run_get(const Context& context, const Arguments& arguments) {
+ExitCode run_get(const Context& context, const DataArguments& arguments) {
   const auto options = get_options(arguments);
   if (!options) return context.report(options.error());
   const auto client = context.connect();
@@ -117,7 +117,7 @@ ExitCode run_get(const Context& context, const Arguments& arguments) {
       print_get(arguments.key, got, context.settings().output.value_or(by_default)));
 }
 
-ExitCode run_exists(const Context& context, const Arguments& arguments) {
+ExitCode run_exists(const Context& context, const DataArguments& arguments) {
   const auto options = get_options(arguments);
   if (!options) return context.report(options.error());
   const auto client = context.connect();
@@ -142,7 +142,7 @@ ExitCode finish_write(const Context& context, WriteKind kind, const char* name,
   return context.report(explain(code, written.detail, situation));
 }
 
-ExitCode run_put(const Context& context, const Arguments& arguments) {
+ExitCode run_put(const Context& context, const DataArguments& arguments) {
   const auto options = write_options(arguments);
   if (!options) return context.report(options.error());
   auto value = value_of(arguments);
@@ -154,7 +154,7 @@ ExitCode run_put(const Context& context, const Arguments& arguments) {
   return finish_write(context, WriteKind::put, "put", arguments.key, error, written);
 }
 
-ExitCode run_delete(const Context& context, const Arguments& arguments) {
+ExitCode run_delete(const Context& context, const DataArguments& arguments) {
   const auto options = write_options(arguments);
   if (!options) return context.report(options.error());
   const auto client = context.connect();
@@ -164,7 +164,7 @@ ExitCode run_delete(const Context& context, const Arguments& arguments) {
   return finish_write(context, WriteKind::remove, "delete", arguments.key, error, written);
 }
 
-ExitCode run_cas(const Context& context, const Arguments& arguments) {
+ExitCode run_cas(const Context& context, const DataArguments& arguments) {
   const auto options = write_options(arguments);
   if (!options) return context.report(options.error());
   auto expect = expectation_of(arguments);
@@ -189,7 +189,7 @@ ExitCode run_cas(const Context& context, const Arguments& arguments) {
 }
 
 // To a script, 6 and 7 say that nothing was applied, and here nobody knows.
-ExitCode report_unresolved(const Context& context, const Arguments& arguments, ErrorCode code,
+ExitCode report_unresolved(const Context& context, const DataArguments& arguments, ErrorCode code,
                            const std::string& detail) {
   const ExitCode ends = exit_code_of(code);
   const bool in_doubt = ends == ExitCode::no_quorum || ends == ExitCode::deadline;
@@ -201,7 +201,7 @@ ExitCode report_unresolved(const Context& context, const Arguments& arguments, E
   return context.report(problem);
 }
 
-ExitCode run_resolve(const Context& context, const Arguments& arguments) {
+ExitCode run_resolve(const Context& context, const DataArguments& arguments) {
   const auto token = WriteToken::parse(arguments.token);
   if (!token) {
     return context.report(
@@ -217,19 +217,19 @@ ExitCode run_resolve(const Context& context, const Arguments& arguments) {
                        known ? ExitCode::ok : ExitCode::outcome_unknown);
 }
 
-using Operation = ExitCode (*)(const Context&, const Arguments&);
+using DataOperation = ExitCode (*)(const Context&, const DataArguments&);
 
 class Declaration {
  public:
-  Declaration(CLI::App& app, Run& chosen, const char* name, const char* text, Operation run)
-      : command_(app.add_subcommand(name, text)), arguments_(std::make_shared<Arguments>()) {
+  Declaration(CLI::App& app, Run& chosen, const char* name, const char* text, DataOperation run)
+      : command_(app.add_subcommand(name, text)), arguments_(std::make_shared<DataArguments>()) {
     command_->add_option("KEY", arguments_->key, "the key: 1 to 4096 bytes")->required();
     command_->callback([&chosen, run, arguments = arguments_] {
       chosen = [run, arguments](const Context& context) { return run(context, *arguments); };
     });
   }
   CLI::App* operator->() const { return command_; }
-  Arguments& arguments() const { return *arguments_; }
+  DataArguments& arguments() const { return *arguments_; }
 
   void take_value(const char* name) const {
     const auto arguments = arguments_;
@@ -268,7 +268,7 @@ class Declaration {
 
  private:
   CLI::App* command_;
-  std::shared_ptr<Arguments> arguments_;
+  std::shared_ptr<DataArguments> arguments_;
 };
 
 }  // namespace

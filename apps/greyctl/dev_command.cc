@@ -21,7 +21,7 @@ namespace {
 
 using dev::DevCluster;
 
-struct Arguments {
+struct DevArguments {
   std::size_t nodes = 3;
   std::string data_dir = "./grey-dev";
   bool temporary = false;
@@ -55,7 +55,7 @@ DevReport report_of(const DevCluster& cluster, const DevDirectory& directory,
   return report;
 }
 
-Problem start_problem(const Error& error, const Arguments& arguments) {
+Problem start_problem(const Error& error, const DevArguments& arguments) {
   Problem problem = problem_of(error);
   switch (error.code) {
     case ErrorCode::address_in_use:
@@ -80,7 +80,7 @@ Problem start_problem(const Error& error, const Arguments& arguments) {
   return problem;
 }
 
-ExitCode run_dev(const Context& context, Arguments arguments) {
+ExitCode run_dev(const Context& context, DevArguments arguments) {
   const Signals signals;
   if (arguments.greyd.empty()) arguments.greyd = find_greyd();
   auto directory = arguments.temporary ? DevDirectory::make_temporary()
@@ -99,6 +99,7 @@ ExitCode run_dev(const Context& context, Arguments arguments) {
   std::string secret_file;
   if (arguments.encryption != "off") {
     // The nodes are to use the files that everybody is told of.
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread reads the environment
     for (const char* name : {"GREY_PEER_SECRET", "GREY_CLIENT_SECRET"}) ::unsetenv(name);
     auto settings = encrypt_dev(directory->path(), arguments.encryption);
     if (!settings) return context.report(start_problem(settings.error(), arguments));
@@ -133,7 +134,7 @@ ExitCode press(const Context& context, const std::string& directory, const std::
                        answer->code);
 }
 
-void add_buttons(CLI::App& dev, Run& chosen, const std::shared_ptr<Arguments>& arguments) {
+void add_buttons(CLI::App& dev, Run& chosen, const std::shared_ptr<DevArguments>& arguments) {
   for (const ButtonName& name : button_names()) {
     if (name.button == Button::help) continue;  // that is --help
     CLI::App* command = dev.add_subcommand(name.name, name.help);
@@ -158,7 +159,7 @@ void add_buttons(CLI::App& dev, Run& chosen, const std::shared_ptr<Arguments>& a
 
 void add_dev_command(CLI::App& app, Run& chosen) {
   CLI::App* command = app.add_subcommand("dev", "Run a cluster on this machine until Ctrl-C");
-  const auto arguments = std::make_shared<Arguments>();
+  const auto arguments = std::make_shared<DevArguments>();
   command->add_option("--nodes", arguments->nodes, "how many nodes")
       ->check(CLI::Range(1, 15))
       ->capture_default_str();

@@ -9,8 +9,8 @@
 #include <boost/asio/write.hpp>
 #include <cerrno>
 #include <charconv>
-#include <cstring>
 #include <memory>
+#include "base/system_message.h"
 
 namespace grey::ctl {
 
@@ -19,7 +19,7 @@ namespace {
 using boost::asio::local::stream_protocol;
 using boost::system::error_code;
 
-constexpr std::size_t line_bytes_max = 4096;
+constexpr std::size_t request_bytes_max = 4096;
 constexpr const char* socket_name = "control";
 
 /// The socket's path by way of an open directory: an address of a socket has at most 107 bytes,
@@ -54,7 +54,7 @@ struct ControlServer::Connection : std::enable_shared_from_this<Connection> {
 
   void serve(const Handler& handler) {
     boost::asio::async_read_until(
-        socket, boost::asio::dynamic_buffer(text, line_bytes_max), '\n',
+        socket, boost::asio::dynamic_buffer(text, request_bytes_max), '\n',
         [self = shared_from_this(), &handler](const error_code& error, std::size_t size) {
           if (!error) self->answer(handler, self->text.substr(0, size - 1));
         });
@@ -74,7 +74,7 @@ struct ControlServer::Connection : std::enable_shared_from_this<Connection> {
 
 Status ControlServer::listen(const std::string& directory) {
   const SocketPath path(directory);
-  if (!path.is_open()) return socket_error(directory, std::strerror(errno));
+  if (!path.is_open()) return socket_error(directory, system_message(errno));
   ::unlink(path.text().c_str());
   const stream_protocol::endpoint endpoint(path.text());
   error_code error;
@@ -84,7 +84,8 @@ Status ControlServer::listen(const std::string& directory) {
   if (acceptor_.open(endpoint.protocol(), error)) return failed("");
   if (acceptor_.bind(endpoint, error)) return failed("");
   // Nobody can connect before it listens.
-  if (::chmod(path.text().c_str(), 0600) != 0) return socket_error(directory, std::strerror(errno));
+  if (::chmod(path.text().c_str(), 0600) != 0)
+    return socket_error(directory, system_message(errno));
   if (acceptor_.listen(16, error)) return failed("");
   accept();
   return {};

@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <utility>
+#include "base/system_message.h"
 
 namespace grey::ctl {
 
@@ -38,7 +38,7 @@ Result<DevDirectory> DevDirectory::make_temporary() {
   std::string pattern = fs::temp_directory_path(error).string() + "/grey-dev-XXXXXX";
   if (error || ::mkdtemp(pattern.data()) == nullptr) {
     return fail(ErrorCode::file_error,
-                "no temporary directory (" + pattern + "): " + std::strerror(errno));
+                "no temporary directory (" + pattern + "): " + system_message(errno));
   }
   DevDirectory out;
   out.path_ = pattern;
@@ -60,7 +60,7 @@ Result<DevDirectory> DevDirectory::open(const std::string& path, std::size_t nod
 Status DevDirectory::lock() {
   const std::string file = path_ + "/lock";
   lock_ = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-  if (lock_ < 0) return fail(ErrorCode::file_error, file + ": " + std::strerror(errno));
+  if (lock_ < 0) return fail(ErrorCode::file_error, file + ": " + system_message(errno));
   if (::flock(lock_, LOCK_EX | LOCK_NB) == 0) return {};
   return fail(ErrorCode::storage_locked, path_ + " is in use by another `greyctl dev`");
 }

@@ -13,7 +13,7 @@ namespace {
 
 using boost::system::error_code;
 
-constexpr std::size_t line_bytes_max = 4096;  // more does not fit into a terminal's line
+constexpr std::size_t typed_bytes_max = 4096;  // more does not fit into a terminal's line
 
 }  // namespace
 
@@ -51,7 +51,7 @@ void TerminalLines::wait_a_moment() {
 }
 
 void TerminalLines::read() {
-  char buffer[line_bytes_max];
+  char buffer[typed_bytes_max];
   error_code error;
   const std::size_t size = terminal_.read_some(boost::asio::buffer(buffer), error);
   text_.append(buffer, size);
@@ -60,7 +60,7 @@ void TerminalLines::read() {
     text_.erase(0, end + 1);
     handler_(line);
   }
-  if (text_.size() > line_bytes_max) text_.clear();
+  if (text_.size() > typed_bytes_max) text_.clear();
   // Ctrl-D ends a line, not the terminal.
   if (!error || error == boost::asio::error::would_block) return wait();
   if (error == boost::asio::error::eof) wait_a_moment();

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <utility>
 
 #include <grey/error.h>
 
 #include "apps/greyctl/core/entry_line.h"
+#include "base/system_message.h"
 
 namespace grey::ctl {
 
@@ -28,11 +28,11 @@ Result<EntryFile> EntryFile::create(const std::string& path, bool overwrite) {
   }
   File file(std::fopen(path.c_str(), "wb"), &std::fclose);
   if (file != nullptr) return EntryFile(std::move(file), path);
-  return fail(ErrorCode::file_error, "cannot write '" + path + "': " + std::strerror(errno));
+  return fail(ErrorCode::file_error, "cannot write '" + path + "': " + system_message(errno));
 }
 
 std::unexpected<Error> EntryFile::failed() const {
-  return fail(ErrorCode::file_error, "cannot write '" + name_ + "': " + std::strerror(errno));
+  return fail(ErrorCode::file_error, "cannot write '" + name_ + "': " + system_message(errno));
 }
 
 Status EntryFile::write(const std::string& text) {

@@ -3,9 +3,9 @@
 #include <sys/stat.h>
 
 #include <cerrno>
-#include <cstring>
 #include <utility>
 
+#include "base/system_message.h"
 #include "protocol/data_messages.h"
 
 namespace grey::ctl {
@@ -26,7 +26,7 @@ Result<std::string> read_stream(std::FILE* stream, const std::string& name) {
     }
   }
   if (std::ferror(stream) != 0) {
-    return fail(ErrorCode::file_error, "cannot read " + name + ": " + std::strerror(errno));
+    return fail(ErrorCode::file_error, "cannot read " + name + ": " + system_message(errno));
   }
   return out;
 }
@@ -37,7 +37,7 @@ Result<std::string> read_whole_file(const std::string& path) {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"),
                                                              &std::fclose);
   if (file == nullptr) {
-    return fail(ErrorCode::file_error, "cannot read '" + path + "': " + std::strerror(errno));
+    return fail(ErrorCode::file_error, "cannot read '" + path + "': " + system_message(errno));
   }
   return read_stream(file.get(), "'" + path + "'");
 }
@@ -49,7 +49,7 @@ Result<LineReader> LineReader::open(const std::string& path) {
   File file(is_stdin ? stdin : std::fopen(path.c_str(), "rb"),
             is_stdin ? [](std::FILE*) { return 0; } : &std::fclose);
   if (file == nullptr) {
-    return fail(ErrorCode::file_error, "cannot read '" + path + "': " + std::strerror(errno));
+    return fail(ErrorCode::file_error, "cannot read '" + path + "': " + system_message(errno));
   }
   struct stat status{};
   const bool is_file = ::fstat(::fileno(file.get()), &status) == 0 && S_ISREG(status.st_mode);
@@ -65,7 +65,7 @@ Result<bool> LineReader::next(std::string& line) {
       begin_ = 0;
       end_ = std::fread(buffer_.data(), 1, buffer_.size(), file_.get());
       if (std::ferror(file_.get()) != 0) {
-        return fail(ErrorCode::file_error, "cannot read " + name_ + ": " + std::strerror(errno));
+        return fail(ErrorCode::file_error, "cannot read " + name_ + ": " + system_message(errno));
       }
     }
     const bool at_end = begin_ == end_;

@@ -9,6 +9,7 @@
 
 #include "apps/greyctl/commands.h"
 #include "apps/greyctl/input.h"
+#include "base/environment.h"
 
 namespace {
 
@@ -27,11 +28,6 @@ Each setting comes from the first that gives it: flag, environment, configuratio
 `greyctl COMMAND --help` shows a command's own flags and examples.
 
 )";
-
-std::optional<std::string> environment(const char* name) {
-  const char* text = std::getenv(name);
-  return text == nullptr ? std::nullopt : std::optional<std::string>(text);
-}
 
 /// The global flags, as far as they were given.
 struct GlobalFlags {
@@ -88,10 +84,10 @@ void add_global_flags(CLI::App& app, GlobalFlags& flags) {
 
 /// The file that was named, which has to be there, or the one at the usual place.
 ConfigFile find_config(const std::string& flag) {
-  std::string path = flag.empty() ? environment("GREYCTL_CONFIG").value_or("") : flag;
+  std::string path = flag.empty() ? environment_variable("GREYCTL_CONFIG").value_or("") : flag;
   if (!path.empty()) return {std::move(path), true};
-  const std::string home = environment("HOME").value_or("");
-  const std::string base = environment("XDG_CONFIG_HOME").value_or("");
+  const std::string home = environment_variable("HOME").value_or("");
+  const std::string base = environment_variable("XDG_CONFIG_HOME").value_or("");
   if (base.empty() && home.empty()) return {};
   path = (base.empty() ? home + "/.config" : base) + "/grey/greyctl.yaml";
   std::error_code ignored;
@@ -110,7 +106,7 @@ Result<Layer> read_config(const ConfigFile& file) {
 /// clear.
 Context early_context(const GlobalFlags& flags, int argc, char** argv) {
   Settings settings;
-  std::string wanted = environment("GREY_OUTPUT").value_or("");
+  std::string wanted = environment_variable("GREY_OUTPUT").value_or("");
   if (const auto given = flags.texts.find(Setting::output); given != flags.texts.end()) {
     wanted = given->second;
   }
@@ -129,7 +125,7 @@ ExitCode run(const GlobalFlags& flags, const Context& early, const Run& chosen) 
   const ConfigFile file = find_config(flags.config);
   const auto layer = read_config(file);
   if (!layer) return early.report(layer.error());
-  const Layer layers[] = {flags.layer(), settings_of_environment(environment), *layer};
+  const Layer layers[] = {flags.layer(), settings_of_environment(environment_variable), *layer};
   auto settings = settle(layers);
   if (!settings) return early.report(settings.error());
   settings->file = file;

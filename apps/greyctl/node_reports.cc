@@ -28,7 +28,7 @@ std::future<Answer> ask(SyncClient& client, std::uint32_t node, const StatusOpti
   return future;
 }
 
-NodeReport report_of(const NodeView& node, Answer answer) {
+NodeReport report_of(const NodeView& node, const Answer& answer) {
   NodeReport row{.node = node, .answered = !answer.error};
   if (row.answered) {
     row.document = decode_document(answer.result.document);

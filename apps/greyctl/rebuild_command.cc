@@ -19,10 +19,10 @@ namespace {
 
 using boost::system::error_code;
 
-constexpr std::chrono::milliseconds look_interval{500};
+constexpr std::chrono::milliseconds rebuild_look_interval{500};
 constexpr std::chrono::milliseconds look_timeout{3'000};
 
-struct Arguments {
+struct RebuildArguments {
   std::uint32_t node = 0;
   std::string dev_dir = "./grey-dev";
   bool no_wait = false;
@@ -36,7 +36,7 @@ std::optional<RebuildState> look_at(SyncClient& client, std::uint32_t node) {
 }
 
 /// A node of `greyctl dev` is replaced there: true if that is what runs at the endpoint.
-Result<bool> replace_in_dev(const Arguments& arguments, const std::string& endpoint,
+Result<bool> replace_in_dev(const RebuildArguments& arguments, const std::string& endpoint,
                             OutputFormat format) {
   const auto nodes = ask_dev(arguments.dev_dir, "status", OutputFormat::json);
   if (!nodes || nodes->code != ExitCode::ok) return false;
@@ -67,7 +67,7 @@ Problem advice_for(const NodeView& node) {
               "only start the node."};
 }
 
-ExitCode run_rebuild(const Context& context, const Arguments& arguments) {
+ExitCode run_rebuild(const Context& context, const RebuildArguments& arguments) {
   const auto client = context.connect();
   if (!client) return context.report(client.error());
   error_code error;
@@ -97,7 +97,7 @@ ExitCode run_rebuild(const Context& context, const Arguments& arguments) {
   MonotonicTime heard = began;
   while (!first || !view.now.done()) {
     if (arguments.no_wait && first) break;
-    std::this_thread::sleep_for(look_interval);
+    std::this_thread::sleep_for(rebuild_look_interval);
     const auto state = look_at(**client, node->id);
     view.elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - began);
     if (state) {
@@ -118,7 +118,7 @@ ExitCode run_rebuild(const Context& context, const Arguments& arguments) {
 void add_rebuild_command(CLI::App& app, Run& chosen) {
   CLI::App* command =
       app.add_subcommand("rebuild", "Bring a node's lost data back, and wait until it votes again");
-  const auto arguments = std::make_shared<Arguments>();
+  const auto arguments = std::make_shared<RebuildArguments>();
   command->add_option("NODE", arguments->node, "its number")->required();
   command->add_flag("--no-wait", arguments->no_wait, "only say how far it is");
   command

@@ -16,12 +16,12 @@ namespace {
 
 constexpr std::chrono::milliseconds look_interval{250};
 
-struct Arguments {
+struct RepairArguments {
   bool with_ranges = false;
   std::chrono::milliseconds wait{};
 };
 
-ExitCode run_repair_status(const Context& context, const Arguments& arguments) {
+ExitCode run_repair_status(const Context& context, const RepairArguments& arguments) {
   const auto client = context.connect();
   if (!client) return context.report(client.error());
   const auto look = [&]() -> std::expected<RepairState, Problem> {
@@ -54,7 +54,7 @@ void add_repair_command(CLI::App& app, Run& chosen) {
   repair->require_subcommand(1);
   CLI::App* command = repair->add_subcommand(
       "status", "Show whether all replicas hold the same, and how far repair is");
-  const auto arguments = std::make_shared<Arguments>();
+  const auto arguments = std::make_shared<RepairArguments>();
   command->add_flag("--ranges", arguments->with_ranges, "each range, not only each two nodes");
   command
       ->add_option_function<std::string>(

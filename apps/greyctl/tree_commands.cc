@@ -85,13 +85,13 @@ ExitCode run_export(const Context& context, const CopyArguments& arguments) {
   });
 }
 
-using Operation = ExitCode (*)(const Context&, const CopyArguments&);
+using CopyOperation = ExitCode (*)(const Context&, const CopyArguments&);
 
 struct CopyCommand {
   const char* name;
   const char* help;
-  Operation with_files;
-  Operation with_lines;
+  CopyOperation with_files;
+  CopyOperation with_lines;
 };
 
 CLI::App* declare(CLI::App& app, Run& chosen, const CopyCommand& copy) {
@@ -113,7 +113,7 @@ CLI::App* declare(CLI::App& app, Run& chosen, const CopyCommand& copy) {
     command->add_flag("--overwrite", arguments->overwrite, "write over what is there");
   }
   command->callback([&chosen, copy, arguments] {
-    const Operation run = arguments->format == "jsonl" ? copy.with_lines : copy.with_files;
+    const CopyOperation run = arguments->format == "jsonl" ? copy.with_lines : copy.with_files;
     chosen = [run, arguments](const Context& context) { return run(context, *arguments); };
   });
   return command;

@@ -12,6 +12,7 @@
 #include "apps/greyd/daemon.h"
 #include "apps/greyd/node_secrets.h"
 #include "apps/greyd/peer_check.h"
+#include "base/environment.h"
 #include "cluster/config/load.h"
 #include "cluster/config/setting.h"
 
@@ -44,11 +45,6 @@ int report(const grey::Status& status) {
   return exit_status(status);
 }
 
-std::optional<std::string> environment(const std::string& name) {
-  const char* text = std::getenv(name.c_str());
-  return text == nullptr ? std::nullopt : std::optional<std::string>(text);
-}
-
 // What one subcommand is told.
 struct Command {
   CLI::App* app = nullptr;
@@ -73,14 +69,15 @@ struct Command {
   }
 
   grey::Result<LoadedConfig> load() {
-    if (config_path.empty()) config_path = environment("GREY_CONFIG").value_or("");
+    if (config_path.empty()) config_path = grey::environment_variable("GREY_CONFIG").value_or("");
     if (config_path.empty()) {
       return grey::fail(grey::ErrorCode::usage,
                         "which configuration? give --config FILE or GREY_CONFIG");
     }
     const auto text = grey::greyd::read_text_file(config_path);
     if (!text) return std::unexpected(text.error());
-    const SettingLayer layers[] = {flags, grey::cluster::layer_of_environment(environment)};
+    const SettingLayer layers[] = {flags,
+                                   grey::cluster::layer_of_environment(grey::environment_variable)};
     return grey::cluster::load_config(*text, config_path, layers);
   }
 };

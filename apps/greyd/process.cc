@@ -4,9 +4,9 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
-#include <cstdlib>
 #include <utility>
 
+#include "base/environment.h"
 #include "protocol/shard_wish.h"
 
 namespace grey::greyd {
@@ -15,10 +15,7 @@ namespace {
 
 constexpr Duration drain_timeout = std::chrono::seconds(10);
 
-std::string environment(const char* name) {
-  const char* text = std::getenv(name);
-  return text == nullptr ? "" : text;
-}
+std::string environment(const char* name) { return environment_variable(name).value_or(""); }
 
 }  // namespace
 
@@ -27,7 +24,7 @@ Process::Process(transport::LoopGroup& loops, logging::NodeLog& log)
       transport_(loops.loop(0)),
       log_(log),
       manager_(environment("NOTIFY_SOCKET")),
-      watchdog_(watchdog_interval(std::getenv("WATCHDOG_USEC"), std::getenv("WATCHDOG_PID"),
+      watchdog_(watchdog_interval(environment("WATCHDOG_USEC"), environment("WATCHDOG_PID"),
                                   ::getpid())) {}
 
 void Process::start(cluster::ShardedNode& node, const transport::Endpoint& listen,

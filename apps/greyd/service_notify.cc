@@ -14,11 +14,10 @@ namespace grey::greyd {
 namespace {
 
 template <typename Number>
-std::optional<Number> number_of(const char* text) {
-  if (text == nullptr) return std::nullopt;
+std::optional<Number> number_of(std::string_view text) {
   Number value = 0;
-  const char* end = text + std::strlen(text);
-  const auto read = std::from_chars(text, end, value);
+  const char* end = text.data() + text.size();
+  const auto read = std::from_chars(text.data(), end, value);
   if (read.ec != std::errc{} || read.ptr != end) return std::nullopt;
   return value;
 }
@@ -47,10 +46,10 @@ void ServiceNotify::tell(std::string_view state) {
                  reinterpret_cast<const sockaddr*>(&to), size);
 }
 
-std::optional<Duration> watchdog_interval(const char* usec, const char* pid, long self) {
+std::optional<Duration> watchdog_interval(std::string_view usec, std::string_view pid, long self) {
   const auto interval = number_of<std::int64_t>(usec);
   if (!interval || *interval <= 0) return std::nullopt;
-  if (pid != nullptr && number_of<long>(pid) != self) return std::nullopt;
+  if (!pid.empty() && number_of<long>(pid) != self) return std::nullopt;
   return std::chrono::microseconds(*interval);
 }
 

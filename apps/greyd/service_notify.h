@@ -30,8 +30,8 @@ class ServiceNotify {
   int descriptor_ = -1;
 };
 
-/// How often the manager wants to hear WATCHDOG=1, from WATCHDOG_USEC and WATCHDOG_PID; nothing if
-/// it does not, or means another process than `self`.
-std::optional<Duration> watchdog_interval(const char* usec, const char* pid, long self);
+/// How often the manager wants to hear WATCHDOG=1, from WATCHDOG_USEC and WATCHDOG_PID (empty: not
+/// set); nothing if it does not, or means another process than `self`.
+std::optional<Duration> watchdog_interval(std::string_view usec, std::string_view pid, long self);
 
 }  // namespace grey::greyd

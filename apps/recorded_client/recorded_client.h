@@ -19,8 +19,8 @@ class RecordedClient {
   using Value = lincheck::Record::Value;
 
   /// `process` tells its operations and its values from those of others. Throws as SyncClient does.
-  RecordedClient(Options options, const Clock& clock, std::uint32_t process)
-      : client_(std::move(options)), clock_(clock), process_(process) {}
+  RecordedClient(const Options& options, const Clock& clock, std::uint32_t process)
+      : client_(options), clock_(clock), process_(process) {}
 
   lincheck::Record get(const std::string& key);
   /// `ttl_ms`: how long the value lives; 0: until it is replaced.

@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "base/random.h"
+#include "base/system_message.h"
 
 namespace grey::secrets {
 
@@ -34,7 +35,7 @@ class File {
 };
 
 std::unexpected<Error> file_failed(const std::string& path) {
-  return fail(ErrorCode::file_error, path + ": " + std::strerror(errno));
+  return fail(ErrorCode::file_error, path + ": " + system_message(errno));
 }
 
 Result<Secret> secret_of(ByteView text, const std::string& where) {
@@ -75,12 +76,12 @@ Result<Secret> read_file(const std::string& path) {
 }
 
 Result<Secret> take_from_environment(const std::string& variable) {
-  char* const value = ::getenv(variable.c_str());
+  char* const value = ::getenv(variable.c_str());  // NOLINT(concurrency-mt-unsafe): see the header
   if (value == nullptr) return Secret();
   const std::size_t size = std::strlen(value);
   Result<Secret> secret = size == 0 ? Secret() : secret_of({value, size}, variable);
   protocol::wipe_bytes(value, size);
-  ::unsetenv(variable.c_str());
+  ::unsetenv(variable.c_str());  // NOLINT(concurrency-mt-unsafe)
   return secret;
 }
 

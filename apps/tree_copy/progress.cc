@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "apps/tree_copy/report.h"
+#include "base/seconds.h"
 
 namespace grey::tree_copy {
 
@@ -50,7 +51,7 @@ double ProgressBar::part_done() const {
 void ProgressBar::draw(bool last) {
   drawn_ = clock_.now();
   const Duration elapsed = drawn_ - started_;
-  const double elapsed_s = std::max(1e-3, std::chrono::duration<double>(elapsed).count());
+  const double elapsed_s = std::max(1e-3, in_seconds(elapsed));
   std::string head;
   std::string time = last ? "took " + show(elapsed) : "for " + show(elapsed);
   if (files_total_ + bytes_total_ > 0) {

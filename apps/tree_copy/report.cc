@@ -1,6 +1,7 @@
 #include "apps/tree_copy/report.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
 
 namespace grey::tree_copy {
@@ -10,7 +11,8 @@ Duration Report::percentile(double part) const {
   std::vector<Duration> sorted;
   sorted.reserve(samples.size());
   for (const OperationSample& sample : samples) sorted.push_back(sample.took);
-  const auto rank = static_cast<std::size_t>(part * static_cast<double>(sorted.size() - 1) + 0.5);
+  const auto rank =
+      static_cast<std::size_t>(std::lround(part * static_cast<double>(sorted.size() - 1)));
   std::nth_element(sorted.begin(), sorted.begin() + static_cast<std::ptrdiff_t>(rank),
                    sorted.end());
   return sorted[rank];

@@ -13,7 +13,7 @@ namespace {
 FaultControl* the_control = nullptr;
 
 __attribute__((constructor)) void map_control() {
-  const char* path = std::getenv(fault_file_variable);
+  const char* path = std::getenv(fault_file_variable);  // NOLINT(concurrency-mt-unsafe)
   if (path == nullptr) return;
   const int file = ::open(path, O_RDWR | O_CLOEXEC);
   if (file < 0) return;

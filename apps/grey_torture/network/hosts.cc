@@ -14,6 +14,7 @@
 #include <fstream>
 #include <optional>
 #include <utility>
+#include "base/system_message.h"
 
 namespace grey::torture {
 
@@ -27,7 +28,7 @@ constexpr const char* network = "10.77.0.";
 constexpr std::uint32_t first_host = 10;  // of host 0
 
 std::unexpected<Error> failed(const std::string& what) {
-  return fail(ErrorCode::transport_io, what + ": " + std::strerror(errno));
+  return fail(ErrorCode::transport_io, what + ": " + system_message(errno));
 }
 
 ifreq request_for(const char* interface) {
@@ -78,7 +79,7 @@ std::string Hosts::obstacle() {
   for (const char* file : {tun_device, entering_program}) {
     const bool is_program = file == entering_program;
     if (::access(file, is_program ? X_OK : R_OK | W_OK) == 0) continue;
-    return std::string(file) + ": " + std::strerror(errno);
+    return std::string(file) + ": " + system_message(errno);
   }
   return {};
 }

@@ -7,6 +7,7 @@
 #include "apps/greyctl/core/page.h"
 #include "apps/greyctl/core/text.h"
 #include "apps/tree_copy/report.h"
+#include "base/seconds.h"
 
 namespace grey::ctl {
 
@@ -17,33 +18,23 @@ using load::Interval;
 using load::Results;
 using tree_copy::show;
 
-double seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
-
-std::string number(std::uint64_t count) { return std::to_string(count); }
-
-std::string rounded(double value) {
-  char out[32];
-  std::snprintf(out, sizeof out, value < 100 ? "%.1f" : "%.0f", value);
-  return out;
-}
-
 std::string tiles(const BenchReport& report) {
   const Results& results = report.results;
   std::string out = "<div class=\"tiles\" id=\"summary\">\n";
-  out += tile(rounded(results.per_second()), "operations a second");
-  if (report.is_open_loop()) out += tile(rounded(report.rate), "offered a second");
+  out += tile(show_rounded(results.per_second()), "operations a second");
+  if (report.is_open_loop()) out += tile(show_rounded(report.rate), "offered a second");
   out += tile(show(results.latency.percentile(50)), "p50");
   out += tile(show(results.latency.percentile(99)), "p99");
   out += tile(show(results.latency.percentile(99.9)), "p99.9");
   out += tile(show(results.latency.longest()), "slowest");
-  out += tile(number(results.failed()), "failed", results.failed() > 0);
-  out += tile(number(results.unknown()), "unknown outcomes", results.unknown() > 0);
+  out += tile(std::to_string(results.failed()), "failed", results.failed() > 0);
+  out += tile(std::to_string(results.unknown()), "unknown outcomes", results.unknown() > 0);
   return out + "</div>\n";
 }
 
 std::vector<std::string> latency_row(std::string name, std::uint64_t failed, const Histogram& of) {
-  std::vector<std::string> row = {std::move(name), number(of.count()), number(failed),
-                                  show(of.shortest()), show(of.mean())};
+  std::vector<std::string> row = {std::move(name), std::to_string(of.count()),
+                                  std::to_string(failed), show(of.shortest()), show(of.mean())};
   for (const auto& [percent, unused] : told_percentiles)
     row.push_back(show(of.percentile(percent)));
   row.push_back(show(of.longest()));
@@ -85,14 +76,14 @@ std::string error_table(const Results& results) {
   std::string out = "<div class=\"scroll\"><table id=\"errors\" class=\"pairs\"><tbody>\n";
   for (const auto& [code, count] : results.errors) {
     out += cells("td", {std::string(error_name(code)),
-                        number(count) + ": " + std::string(error_text(code))});
+                        std::to_string(count) + ": " + std::string(error_text(code))});
   }
   return out + "</tbody></table></div>\n";
 }
 
 Axis time_axis(const Results& results) {
-  Axis axis = linear_axis(seconds(results.measured), "");
-  axis.high = std::max(seconds(results.measured), 1e-9);
+  Axis axis = linear_axis(in_seconds(results.measured), "");
+  axis.high = std::max(in_seconds(results.measured), 1e-9);
   std::erase_if(axis.ticks, [&](const Tick& tick) { return tick.at > axis.high * 1.0001; });
   return axis;
 }
@@ -100,15 +91,16 @@ Axis time_axis(const Results& results) {
 std::vector<double> middles(const Results& results) {
   std::vector<double> out;
   for (std::size_t i = 0; i < results.intervals.size(); ++i) {
-    out.push_back((static_cast<double>(i) + 0.5) * seconds(results.interval));
+    out.push_back((static_cast<double>(i) + 0.5) * in_seconds(results.interval));
   }
   return out;
 }
 
 /// Of the last interval, which may be shorter, as of the others.
 double length_of(const Results& results, std::size_t i) {
-  const double from = static_cast<double>(i) * seconds(results.interval);
-  return std::max(1e-9, std::min(seconds(results.interval), seconds(results.measured) - from));
+  const double from = static_cast<double>(i) * in_seconds(results.interval);
+  return std::max(1e-9,
+                  std::min(in_seconds(results.interval), in_seconds(results.measured) - from));
 }
 
 Chart throughput_chart(const BenchReport& report) {
@@ -127,8 +119,8 @@ Chart throughput_chart(const BenchReport& report) {
     ok.values.emplace_back(static_cast<double>(interval.ok) / length_of(results, i));
     failed.values.emplace_back(static_cast<double>(interval.failed) / length_of(results, i));
     most = std::max({most, *ok.values.back(), *failed.values.back()});
-    chart.tips.push_back(rounded(chart.at[i]) + " s: " + rounded(*ok.values.back()) +
-                         " a second succeeded, " + rounded(*failed.values.back()) + " failed");
+    chart.tips.push_back(show_rounded(chart.at[i]) + " s: " + show_rounded(*ok.values.back()) +
+                         " a second succeeded, " + show_rounded(*failed.values.back()) + " failed");
   }
   chart.y = linear_axis(most, "");
   if (report.is_open_loop()) {
@@ -143,7 +135,8 @@ Chart throughput_chart(const BenchReport& report) {
 }
 
 Axis latency_axis(const Results& results) {
-  return duration_axis(seconds(results.latency.percentile(1)), seconds(results.latency.longest()));
+  return duration_axis(in_seconds(results.latency.percentile(1)),
+                       in_seconds(results.latency.longest()));
 }
 
 Chart latency_chart(const Results& results) {
@@ -159,12 +152,12 @@ Chart latency_chart(const Results& results) {
   for (std::size_t i = 0; i < results.intervals.size(); ++i) {
     const Histogram& latency = results.intervals[i].latency;
     const auto value = [&](Duration of) {
-      return latency.count() == 0 ? std::nullopt : std::optional<double>(seconds(of));
+      return latency.count() == 0 ? std::nullopt : std::optional<double>(in_seconds(of));
     };
     p50.values.push_back(value(latency.percentile(50)));
     p99.values.push_back(value(latency.percentile(99)));
     slowest.values.push_back(value(latency.longest()));
-    chart.tips.push_back(rounded(chart.at[i]) + " s: p50 " + show(latency.percentile(50)) +
+    chart.tips.push_back(show_rounded(chart.at[i]) + " s: p50 " + show(latency.percentile(50)) +
                          ", p99 " + show(latency.percentile(99)) + ", slowest " +
                          show(latency.longest()));
   }
@@ -194,7 +187,7 @@ Chart distribution_chart(const Results& results) {
     if (of.count() == 0) return;
     Line line{.name = name, .colour = colour, .values = {}};
     for (const double at : chart.at)
-      line.values.emplace_back(seconds(of.percentile(percent_at(at))));
+      line.values.emplace_back(in_seconds(of.percentile(percent_at(at))));
     chart.lines.push_back(std::move(line));
   };
   int colour = 1;
@@ -211,22 +204,22 @@ Chart distribution_chart(const Results& results) {
 
 std::vector<std::pair<std::string, std::string>> settings_of(const BenchReport& report) {
   const Results& results = report.results;
-  return {
-      {"workload", report.workload + ": " + report.about},
-      {"distribution", report.distribution},
-      {"loop", report.is_open_loop() ? "open, " + rounded(report.rate) + " a second, at most " +
-                                           number(report.outstanding) + " outstanding"
-                                     : "closed, " + number(report.outstanding) + " outstanding"},
-      {"keys", number(report.keys)},
-      {"value", tree_copy::show_bytes(report.value_bytes)},
-      {"key prefix", show_bytes_as_text(report.prefix, true)},
-      {"warm-up", show(report.warm_up)},
-      {"measured", show(results.measured)},
-      {"seed", number(report.seed)},
-      {"late sends", number(results.late)},
-      {"due and never sent", number(results.unsent)},
-      {"reads of absent keys", number(results.absent)},
-      {"compare-and-swaps repeated", number(results.conflicts)}};
+  return {{"workload", report.workload + ": " + report.about},
+          {"distribution", report.distribution},
+          {"loop", report.is_open_loop()
+                       ? "open, " + show_rounded(report.rate) + " a second, at most " +
+                             std::to_string(report.outstanding) + " outstanding"
+                       : "closed, " + std::to_string(report.outstanding) + " outstanding"},
+          {"keys", std::to_string(report.keys)},
+          {"value", tree_copy::show_bytes(report.value_bytes)},
+          {"key prefix", show_bytes_as_text(report.prefix, true)},
+          {"warm-up", show(report.warm_up)},
+          {"measured", show(results.measured)},
+          {"seed", std::to_string(report.seed)},
+          {"late sends", std::to_string(results.late)},
+          {"due and never sent", std::to_string(results.unsent)},
+          {"reads of absent keys", std::to_string(results.absent)},
+          {"compare-and-swaps repeated", std::to_string(results.conflicts)}};
 }
 
 }  // namespace

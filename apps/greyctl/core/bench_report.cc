@@ -1,11 +1,12 @@
 #include "apps/greyctl/core/bench_report.h"
 
 #include <cmath>
-#include <cstdio>
 
 #include "apps/greyctl/core/json.h"
 #include "apps/greyctl/core/table.h"
+#include "apps/greyctl/core/text.h"
 #include "apps/tree_copy/report.h"
+#include "base/seconds.h"
 
 namespace grey::ctl {
 
@@ -16,23 +17,9 @@ using load::Interval;
 using load::Results;
 using tree_copy::show;
 
-double seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
-
-double milliseconds(Duration duration) {
-  return std::chrono::duration<double, std::milli>(duration).count();
-}
-
-std::string number(std::uint64_t count) { return std::to_string(count); }
-
-std::string rounded(double value) {
-  char out[32];
-  std::snprintf(out, sizeof out, value < 100 ? "%.1f" : "%.0f", value);
-  return out;
-}
-
 std::vector<std::string> row_of(std::string name, std::uint64_t failed, const Histogram& latency) {
-  std::vector<std::string> row = {std::move(name), number(latency.count()), number(failed),
-                                  show(latency.mean())};
+  std::vector<std::string> row = {std::move(name), std::to_string(latency.count()),
+                                  std::to_string(failed), show(latency.mean())};
   for (const auto& [percent, unused] : told_percentiles) {
     row.push_back(show(latency.percentile(percent)));
   }
@@ -57,17 +44,18 @@ std::string text_of(const BenchReport& report) {
   }
   if (used != 1) table.add(row_of("all", results.failed(), results.latency));
   std::string out = report.workload + ": " + report.about + "\n";
-  out += number(report.keys) + " keys of " + tree_copy::show_bytes(report.value_bytes) + ", " +
-         report.distribution + "; " +
-         (report.is_open_loop() ? "open loop, " + rounded(report.rate) + " a second"
-                                : "closed loop, " + number(report.outstanding) + " outstanding") +
+  out += std::to_string(report.keys) + " keys of " + tree_copy::show_bytes(report.value_bytes) +
+         ", " + report.distribution + "; " +
+         (report.is_open_loop()
+              ? "open loop, " + show_rounded(report.rate) + " a second"
+              : "closed loop, " + std::to_string(report.outstanding) + " outstanding") +
          "; " + show(results.measured) + " after " + show(report.warm_up) + " of warm-up\n\n";
   out += table.to_string();
-  out += "\nthroughput " + rounded(results.per_second()) + " a second";
-  if (report.is_open_loop()) out += " of " + rounded(report.rate) + " offered";
+  out += "\nthroughput " + show_rounded(results.per_second()) + " a second";
+  if (report.is_open_loop()) out += " of " + show_rounded(report.rate) + " offered";
   out += "\n";
   for (const auto& [code, count] : results.errors) {
-    out += "failed: " + number(count) + " " + std::string(error_name(code)) + " (" +
+    out += "failed: " + std::to_string(count) + " " + std::string(error_name(code)) + " (" +
            std::string(error_text(code)) + ")\n";
   }
   if (results.failed() > 0) {
@@ -75,18 +63,19 @@ std::string text_of(const BenchReport& report) {
            show(results.failed_latency.longest()) + " (slowest)\n";
   }
   if (results.conflicts > 0) {
-    out += number(results.conflicts) + " compare-and-swaps met a newer value and began again\n";
+    out += std::to_string(results.conflicts) +
+           " compare-and-swaps met a newer value and began again\n";
   }
   for (const std::string& warning : warnings_of(report)) out += "note: " + warning + "\n";
   return out;
 }
 
 Json json_of(const Histogram& latency) {
-  Json out = {{"count", latency.count()}, {"mean_ms", milliseconds(latency.mean())}};
+  Json out = {{"count", latency.count()}, {"mean_ms", in_milliseconds(latency.mean())}};
   for (const auto& [percent, name] : told_percentiles) {
-    out[std::string(name) + "_ms"] = milliseconds(latency.percentile(percent));
+    out[std::string(name) + "_ms"] = in_milliseconds(latency.percentile(percent));
   }
-  out["max_ms"] = milliseconds(latency.longest());
+  out["max_ms"] = in_milliseconds(latency.longest());
   return out;
 }
 
@@ -104,7 +93,7 @@ Json json_of(const BenchReport& report) {
   Json intervals = Json::array();
   for (std::size_t i = 0; i < results.intervals.size(); ++i) {
     const Interval& interval = results.intervals[i];
-    intervals.push_back({{"at_s", seconds(results.interval) * static_cast<double>(i)},
+    intervals.push_back({{"at_s", in_seconds(results.interval) * static_cast<double>(i)},
                          {"ok", interval.ok},
                          {"failed", interval.failed},
                          {"latency", json_of(interval.latency)}});
@@ -121,8 +110,8 @@ Json json_of(const BenchReport& report) {
               {"distribution", report.distribution},
               {"seed", report.seed},
               {"started", report.started},
-              {"warm_up_s", seconds(report.warm_up)},
-              {"measured_s", seconds(results.measured)}};
+              {"warm_up_s", in_seconds(report.warm_up)},
+              {"measured_s", in_seconds(results.measured)}};
   put_bytes(out, "prefix", report.prefix);
   out["operations_per_second"] = results.per_second();
   out["failed"] = results.failed();
@@ -135,7 +124,7 @@ Json json_of(const BenchReport& report) {
   out["latency"] = json_of(results.latency);
   out["failed_latency"] = json_of(results.failed_latency);
   out["operations"] = operations;
-  out["interval_s"] = seconds(results.interval);
+  out["interval_s"] = in_seconds(results.interval);
   out["intervals"] = intervals;
   out["environment"] = environment;
   return out;
@@ -158,17 +147,17 @@ std::vector<std::string> warnings_of(const BenchReport& report) {
         "have felt; --rate does");
   }
   if (results.late > 0) {
-    out.push_back(number(results.late) +
+    out.push_back(std::to_string(results.late) +
                   " operations were sent more than 1 ms later than due; the wait is in their "
                   "latency");
   }
   if (results.unsent > 0) {
-    out.push_back(number(results.unsent) +
+    out.push_back(std::to_string(results.unsent) +
                   " operations were due and never sent: the cluster did not keep up with the rate "
                   "(or --outstanding is too low), and true latencies are longer than these");
   }
   if (results.absent > 0) {
-    out.push_back(number(results.absent) + " reads found no key");
+    out.push_back(std::to_string(results.absent) + " reads found no key");
   }
   if (results.latency.count() > 0 && results.latency.count() < 10'000) {
     out.emplace_back("fewer than 10000 operations: p99.99 is the slowest of them");
@@ -179,7 +168,7 @@ std::vector<std::string> warnings_of(const BenchReport& report) {
 std::string print_bench(const BenchReport& report, OutputFormat format) {
   if (is_json(format)) return dump(json_of(report), format);
   if (format == OutputFormat::table) return text_of(report);
-  return number(static_cast<std::uint64_t>(report.results.per_second())) + "\n";
+  return std::to_string(static_cast<std::uint64_t>(report.results.per_second())) + "\n";
 }
 
 }  // namespace grey::ctl

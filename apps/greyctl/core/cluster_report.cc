@@ -12,15 +12,13 @@ namespace grey::ctl {
 
 namespace {
 
-constexpr const char* unsaid = "-";
-
 std::string text_at(const Json& document, const char* name) {
   const auto found = document.find(name);
   if (found == document.end() || !found->is_string()) return unsaid;
   return show_bytes_as_text(found->get<std::string>(), true);
 }
 
-std::string number_at(const Json& document, const char* name) {
+std::string shown_number_at(const Json& document, const char* name) {
   const auto found = document.find(name);
   return found != document.end() && found->is_number_unsigned() ? found->dump() : unsaid;
 }
@@ -83,11 +81,12 @@ std::string table_of(const ClusterReport& report) {
     const Json& counters = map_at(row.document, "counters");
     table.add({std::to_string(row.node.id), show_bytes_as_text(row.node.endpoint, true),
                place_of(row.node), row.answered ? text_at(row.document, "state") : "unreachable",
-               number_at(row.document, "incarnation"), text_at(row.document, "transport"),
+               shown_number_at(row.document, "incarnation"), text_at(row.document, "transport"),
                text_at(row.document, "storage"), uptime_of(row.document),
-               row.answered ? peers_up(row.document) : unsaid, number_at(counters, "operations"),
-               number_at(counters, "operations_in_flight"),
-               number_at(counters, "outcomes_unknown")});
+               row.answered ? peers_up(row.document) : unsaid,
+               shown_number_at(counters, "operations"),
+               shown_number_at(counters, "operations_in_flight"),
+               shown_number_at(counters, "outcomes_unknown")});
   }
   return table.to_string();
 }
@@ -102,7 +101,8 @@ std::string transport_lines(const ClusterReport& report) {
     nodes += (nodes.empty() ? "" : ", ") + std::to_string(row.node.id);
   }
   std::string out;
-  for (const auto& [what, nodes] : who) out += "transport " + what + " (nodes " + nodes + ")\n";
+  for (const auto& [what, nodes] : who)
+    out.append("transport ").append(what).append(" (nodes ").append(nodes).append(")\n");
   return out;
 }
 
@@ -152,7 +152,7 @@ std::vector<std::string> ClusterReport::troubles() const {
       out.push_back(name_of(row.node) + " is " + state);
     }
     for (const Json& peer : peers_of(row.document)) {
-      const std::string id = number_at(peer, "node");
+      const std::string id = shown_number_at(peer, "node");
       // Of a node that nobody reaches it is said already.
       if (is_up(peer) || (answered.contains(id) && !answered[id])) continue;
       const Json& figures = map_at(peer, "figures");

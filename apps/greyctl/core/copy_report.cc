@@ -3,6 +3,7 @@
 #include "apps/greyctl/core/json.h"
 #include "apps/greyctl/core/table.h"
 #include "apps/greyctl/core/text.h"
+#include "base/seconds.h"
 
 namespace grey::ctl {
 
@@ -10,14 +11,8 @@ namespace {
 
 constexpr std::size_t listed_max = 20;
 
-double seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
-
-double milliseconds(Duration duration) {
-  return std::chrono::duration<double, std::milli>(duration).count();
-}
-
 std::uint64_t per_second(std::uint64_t count, Duration took) {
-  const double s = seconds(took);
+  const double s = in_seconds(took);
   return s > 0 ? static_cast<std::uint64_t>(static_cast<double>(count) / s) : 0;
 }
 
@@ -75,10 +70,10 @@ Json json_of(const CopyReport& report) {
           {"errors", done.errors},
           {"unknown_outcomes", done.unknowns},
           {"mismatches", done.mismatches + report.missing.size()},
-          {"took_s", seconds(done.took)},
-          {"p50_ms", milliseconds(done.percentile(0.5))},
-          {"p99_ms", milliseconds(done.percentile(0.99))},
-          {"slowest_ms", milliseconds(done.slowest())},
+          {"took_s", in_seconds(done.took)},
+          {"p50_ms", in_milliseconds(done.percentile(0.5))},
+          {"p99_ms", in_milliseconds(done.percentile(0.99))},
+          {"slowest_ms", in_milliseconds(done.slowest())},
           {"failures", done.failures},
           {"missing", report.missing},
           {"left_out", report.left_out}};

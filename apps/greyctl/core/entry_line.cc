@@ -10,7 +10,7 @@ namespace {
 constexpr const char* expiry_name = "expires_at_ms";
 constexpr std::uint64_t expires_at_ms_max = 253'402'300'799'999;  // the last of the year 9999
 
-Status check_names(const Json& object) {
+Status check_entry_names(const Json& object) {
   for (const auto& [name, member] : object.items()) {
     if (name == "key" || name == "key_base64" || name == "value" || name == "value_base64" ||
         name == expiry_name) {
@@ -34,7 +34,7 @@ std::string print_entry_line(const Entry& entry) {
 Result<Entry> parse_entry_line(std::string_view line) {
   const Json object = Json::parse(line, nullptr, false);
   if (!object.is_object()) return fail(ErrorCode::usage, "no JSON object");
-  if (Status names = check_names(object); !names) return std::unexpected(names.error());
+  if (Status names = check_entry_names(object); !names) return std::unexpected(names.error());
   Entry entry;
   for (const auto& [name, bytes] : {std::pair{"key", &entry.key}, {"value", &entry.value}}) {
     auto given = bytes_of(object, name);

@@ -10,8 +10,6 @@ namespace grey::ctl {
 
 namespace {
 
-constexpr const char* unsaid = "-";
-
 const char* name_of(HeldState state) noexcept {
   switch (state) {
     case HeldState::absent:

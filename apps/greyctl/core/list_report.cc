@@ -8,7 +8,7 @@ namespace grey::ctl {
 namespace {
 
 // A document that is never whole in memory.
-constexpr const char* json_begin = "{\"schema\": \"grey/list/1\", \"keys\": ";
+constexpr const char* list_json_begin = "{\"schema\": \"grey/list/1\", \"keys\": ";
 
 std::string count_of(std::size_t keys) {
   return std::to_string(keys) + (keys == 1 ? " key" : " keys");
@@ -41,7 +41,7 @@ std::string ListPrinter::one(const ListedKey& key) {
   std::string line = dump(object, OutputFormat::ndjson);
   if (format_ == OutputFormat::ndjson) return line;
   line.pop_back();
-  return (keys_ == 0 ? std::string(json_begin) + "[\n  " : ",\n  ") + line;
+  return (keys_ == 0 ? std::string(list_json_begin) + "[\n  " : ",\n  ") + line;
 }
 
 Printed ListPrinter::finish(const std::optional<std::string>& next, bool complete) {
@@ -53,7 +53,7 @@ Printed ListPrinter::finish(const std::optional<std::string>& next, bool complet
     // The members that follow the list that is open already.
     std::string members = dump(rest, OutputFormat::ndjson);
     members.front() = ' ';
-    return {.out = (keys_ == 0 ? std::string(json_begin) + "[],\n" : "\n],\n") + members};
+    return {.out = (keys_ == 0 ? std::string(list_json_begin) + "[],\n" : "\n],\n") + members};
   }
   if (format_ != OutputFormat::table) return {};
   Printed printed;

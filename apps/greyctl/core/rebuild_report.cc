@@ -16,8 +16,8 @@ constexpr std::string_view waits_for_prefix = "recovery_waits_for_node_";
 
 double share_done(const RebuildState& state) {
   if (state.parts_lost == 0) return state.done() ? 1 : 0;
-  const auto left = static_cast<double>(std::min(state.parts_left, state.parts_lost));
-  return 1 - left / static_cast<double>(state.parts_lost);
+  const auto parts_left = static_cast<double>(std::min(state.parts_left, state.parts_lost));
+  return 1 - parts_left / static_cast<double>(state.parts_lost);
 }
 
 std::uint64_t bytes_per_s(const RebuildView& view) {
@@ -70,11 +70,11 @@ RebuildState rebuild_state_of(const Json& document) {
 }
 
 std::string progress_line(const RebuildView& view) {
-  constexpr std::size_t width = 28;
+  constexpr std::size_t bar_width = 28;
   const RebuildState& now = view.now;
   const double done = share_done(now);
-  std::string bar(static_cast<std::size_t>(done * width), '#');
-  bar.resize(width, '.');
+  std::string bar(static_cast<std::size_t>(done * bar_width), '#');
+  bar.resize(bar_width, '.');
   char percent[16];
   std::snprintf(percent, sizeof percent, "%3.0f %%", done * 100);
   const std::uint64_t ranges_done = now.ranges_lost - std::min(now.ranges_left, now.ranges_lost);

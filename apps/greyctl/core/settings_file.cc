@@ -50,8 +50,11 @@ Result<Layer> read_map(const YAML::Node& root, const std::string& name) {
     const std::string key = entry.first.IsScalar() ? entry.first.Scalar() : "?";
     const SettingName* known = find_key(key);
     if (known == nullptr) {
-      return fail(ErrorCode::config_unknown_key,
-                  where + ": '" + key + "'; known are: " + known_keys());
+      return fail(ErrorCode::config_unknown_key, std::string(where)
+                                                     .append(": '")
+                                                     .append(key)
+                                                     .append("'; known are: ")
+                                                     .append(known_keys()));
     }
     auto text = text_of(entry.second, known->setting == Setting::endpoints, where);
     if (!text) return std::unexpected(std::move(text.error()));

@@ -5,6 +5,9 @@
 
 namespace grey::ctl {
 
+/// A cell whose value nobody has told.
+inline constexpr const char* unsaid = "-";
+
 enum class Align : unsigned char { left, right };
 
 struct Column {

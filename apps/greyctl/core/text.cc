@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdio>
 
 namespace grey::ctl {
 
@@ -142,6 +143,12 @@ std::string shell_quote(std::string_view word) {
     }
   }
   return out + "'";
+}
+
+std::string show_rounded(double value) {
+  char out[32];
+  std::snprintf(out, sizeof out, value < 100 ? "%.1f" : "%.0f", value);
+  return out;
 }
 
 }  // namespace grey::ctl

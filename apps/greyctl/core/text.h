@@ -20,5 +20,7 @@ std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
 /// As one word of a POSIX shell; bare where that is safe.
 std::string shell_quote(std::string_view word);
+/// With one decimal below 100, else with none.
+std::string show_rounded(double value);
 
 }  // namespace grey::ctl

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/seconds.h"
 
 namespace grey::load {
 
@@ -30,7 +31,7 @@ std::uint64_t Results::unknown() const {
 }
 
 double Results::per_second() const noexcept {
-  return static_cast<double>(in_time) / std::chrono::duration<double>(measured).count();
+  return static_cast<double>(in_time) / in_seconds(measured);
 }
 
 Account::Account(Duration warm_up, Duration measured) : warm_up_(warm_up) {
