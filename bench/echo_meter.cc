@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "base/seconds.h"
 #include "bench/echo.h"
 
 namespace grey::bench {
@@ -39,8 +40,7 @@ EchoFigures EchoMeter::figures() const {
   std::vector<std::uint32_t> sorted = latencies_ns_;
   std::sort(sorted.begin(), sorted.end());
   const auto count = static_cast<double>(sorted.size());
-  figures.requests_per_second =
-      count / std::chrono::duration<double>(last_ - measured_from_).count();
+  figures.requests_per_second = count / in_seconds(last_ - measured_from_);
   figures.latency_us_p50 = sorted[sorted.size() / 2] / 1e3;
   figures.latency_us_p99 = sorted[sorted.size() * 99 / 100] / 1e3;
   figures.cpu_us_per_request = static_cast<double>(cpu_ns_at_end_ - cpu_ns_at_begin_) / 1e3 / count;

@@ -20,6 +20,8 @@
 #include "apps/load/put_load.h"
 #include "base/check.h"
 #include "base/clock.h"
+#include "base/seconds.h"
+#include "bench/node_options.h"
 #include "bench/spread.h"
 
 namespace grey::bench {
@@ -32,8 +34,7 @@ constexpr Duration window = milliseconds(250);
 constexpr Duration limit = seconds(2);
 
 struct Shape {
-  std::string greyd;
-  std::string transport = "auto";
+  NodeOptions nodes;
   std::size_t outstanding = 50;
   std::size_t value_bytes = 100;
   int rounds = 5;
@@ -51,8 +52,6 @@ struct Figures {
   std::uint64_t unknown = 0;
   std::uint64_t lost = 0;
 };
-
-double in_seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 double rate(const std::vector<MonotonicTime>& ends, MonotonicTime from, MonotonicTime to) {
   const auto first = std::lower_bound(ends.begin(), ends.end(), from);
@@ -99,7 +98,7 @@ Figures run_once(const Shape& shape, Fault fault, std::uint32_t victim) {
   Figures figures;
   {
     auto cluster = dev::DevCluster::make(
-        {.greyd = shape.greyd, .directory = directory, .transport = shape.transport});
+        {.greyd = shape.nodes.greyd, .directory = directory, .transport = shape.nodes.transport});
     if (!cluster) must(std::unexpected(cluster.error()));
     must(cluster->start_all());
     Options options;
@@ -169,12 +168,7 @@ int run(const Shape& shape) {
 int main(int argc, char** argv) {
   CLI::App app{"fault_recovery_bench: what clients notice when one node of three fails"};
   grey::bench::Shape shape;
-  shape.greyd = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-                "apps/greyd/greyd";
-  app.add_option("--greyd", shape.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", shape.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
+  shape.nodes.add_to(app);
   app.add_option("--outstanding", shape.outstanding, "puts under way")->capture_default_str();
   app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
   app.add_option("--rounds", shape.rounds, "of each fault")->capture_default_str();

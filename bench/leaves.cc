@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/random.h"
+#include "base/seconds.h"
 #include "cluster/ring/token.h"
 #include "cluster/store/replica.h"
 #include "storage/rocksdb/rocksdb_engine.h"
@@ -57,7 +58,7 @@ class Accepts {
       const MonotonicTime began = loop_.now();
       const double cpu_before = cpu_now();
       drive(measured, [this, began, cpu_before] {
-        seconds_ = std::chrono::duration<double>(loop_.now() - began).count();
+        seconds_ = in_seconds(loop_.now() - began);
         cpu_seconds_ = cpu_now() - cpu_before;
         loop_.stop();
       });

@@ -15,20 +15,19 @@
 #include "apps/load/list_check.h"
 #include "base/check.h"
 #include "base/clock.h"
+#include "base/seconds.h"
+#include "bench/node_options.h"
 
 namespace grey::bench {
 namespace {
 
 struct Shape {
-  std::string greyd;
-  std::string transport = "auto";
+  NodeOptions nodes;
   std::size_t keys = 100'000;
   std::size_t page_keys = 1000;
   bool values = false;
   int rounds = 5;
 };
-
-double in_seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 void must(const Status& status) {
   if (status) return;
@@ -89,7 +88,7 @@ int run(const Shape& shape) {
   int code = 9;
   {
     auto cluster = dev::DevCluster::make(
-        {.greyd = shape.greyd, .directory = directory, .transport = shape.transport});
+        {.greyd = shape.nodes.greyd, .directory = directory, .transport = shape.nodes.transport});
     if (!cluster) must(std::unexpected(cluster.error()));
     must(cluster->start_all());
     code = run_on(*cluster, shape);
@@ -104,12 +103,7 @@ int run(const Shape& shape) {
 int main(int argc, char** argv) {
   CLI::App app{"list_under_writes_bench: listings of many keys while others write"};
   grey::bench::Shape shape;
-  shape.greyd = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-                "apps/greyd/greyd";
-  app.add_option("--greyd", shape.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", shape.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
+  shape.nodes.add_to(app);
   app.add_option("--keys", shape.keys, "that exist throughout")->capture_default_str();
   app.add_option("--page", shape.page_keys, "keys of a page")->capture_default_str();
   app.add_flag("--values", shape.values, "list the values, too");

@@ -21,6 +21,8 @@
 #include "apps/load/put_load.h"
 #include "base/check.h"
 #include "base/clock.h"
+#include "base/seconds.h"
+#include "bench/node_options.h"
 #include "bench/spread.h"
 #include "bench/yield_processor.h"
 #include "tests/unruly/process_memory.h"
@@ -39,8 +41,7 @@ constexpr std::uint64_t own_bytes = 64 * mib;
 constexpr std::size_t attackers = 10;
 
 struct Shape {
-  std::string greyd;
-  std::string transport = "auto";
+  NodeOptions nodes;
   int rounds = 5;
   int seconds_each = 5;
   bool json = false;
@@ -112,7 +113,7 @@ class Lab {
       } else {
         client_->get(key, ec);
       }
-      took.push_back(std::chrono::duration<double, std::milli>(clock_.now() - start).count());
+      took.push_back(in_milliseconds(clock_.now() - start));
       failed += ec && ec != errc::not_found;
     }
     GREY_CHECK(!took.empty());
@@ -138,9 +139,9 @@ class Lab {
     directory_ = std::filesystem::temp_directory_path() / "grey-bench-XXXXXX";
     GREY_CHECK(::mkdtemp(directory_.data()) != nullptr);
     auto made =
-        dev::DevCluster::make({.greyd = shape.greyd,
+        dev::DevCluster::make({.greyd = shape.nodes.greyd,
                                .directory = directory_,
-                               .transport = shape.transport,
+                               .transport = shape.nodes.transport,
                                .extra_config = "memory: {budget_bytes: " + std::to_string(budget) +
                                                "}\nlimits: {connections: 100, value_bytes: " +
                                                std::to_string(value_bytes) + "}\n"});
@@ -280,12 +281,7 @@ int main(int argc, char** argv) {
   CLI::App app{"memory_bench: a node's memory, and an honest client's latency, under attack"};
   grey::bench::Shape shape;
   std::string only;
-  shape.greyd = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-                "apps/greyd/greyd";
-  app.add_option("--greyd", shape.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", shape.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
+  shape.nodes.add_to(app);
   app.add_option("--rounds", shape.rounds, "of each scenario")->capture_default_str();
   app.add_option("--seconds", shape.seconds_each, "of each measurement")->capture_default_str();
   app.add_option("--only", only, "never_read, huge_messages or frozen_replica");

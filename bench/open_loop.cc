@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "base/random.h"
+#include "base/seconds.h"
 #include "cluster/ring/ring.h"
 #include "cluster/ring/token.h"
 #include "protocol/data_messages.h"
@@ -272,9 +273,7 @@ double Generator::closed_loop_rate(std::size_t outstanding, Duration length) {
 
 }  // namespace
 
-double Tally::goodput() const {
-  return static_cast<double>(within_run) / std::chrono::duration<double>(length).count();
-}
+double Tally::goodput() const { return static_cast<double>(within_run) / in_seconds(length); }
 
 double Tally::percentile_ms(double part) const {
   if (delays_us.empty()) return 0;

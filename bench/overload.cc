@@ -26,6 +26,7 @@
 #include "apps/dev_cluster/dev_cluster.h"
 #include "base/check.h"
 #include "base/clock.h"
+#include "bench/node_options.h"
 #include "bench/open_loop.h"
 #include "bench/spread.h"
 
@@ -36,8 +37,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 struct Shape {
-  std::string greyd;
-  std::string transport = "auto";
+  NodeOptions nodes;
   std::string config;  // YAML for the nodes
   std::size_t value_bytes = 100;
   std::uint64_t keys = 0;
@@ -97,9 +97,9 @@ int run(const Shape& shape) {
   Tally total;
   double peak = 0;
   {
-    auto cluster = dev::DevCluster::make({.greyd = shape.greyd,
+    auto cluster = dev::DevCluster::make({.greyd = shape.nodes.greyd,
                                           .directory = directory,
-                                          .transport = shape.transport,
+                                          .transport = shape.nodes.transport,
                                           .extra_config = shape.config});
     if (!cluster) must(std::unexpected(cluster.error()));
     must(cluster->start_all());
@@ -204,12 +204,7 @@ int run(const Shape& shape) {
 int main(int argc, char** argv) {
   CLI::App app{"overload_bench: three times the load that three nodes can take"};
   grey::bench::Shape shape;
-  shape.greyd = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-                "apps/greyd/greyd";
-  app.add_option("--greyd", shape.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", shape.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
+  shape.nodes.add_to(app);
   app.add_option("--node-config", shape.config, "YAML appended to the nodes' configuration");
   app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
   app.add_option("--keys", shape.keys,

@@ -23,6 +23,7 @@
 #include "base/check.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "bench/node_options.h"
 
 namespace grey::bench {
 namespace {
@@ -31,8 +32,7 @@ constexpr double excess_max = 0.20;
 constexpr std::size_t nodes = 3;
 
 struct Shape {
-  std::string greyd;
-  std::string transport = "auto";
+  NodeOptions nodes;
   double minutes = 60;
   std::size_t keys = 100'000;
   std::size_t value_bytes = 4096;
@@ -201,10 +201,10 @@ int run(const Shape& shape) {
   int status = 9;
   {
     auto cluster = dev::DevCluster::make(
-        {.greyd = shape.greyd,
+        {.greyd = shape.nodes.greyd,
          .directory = directory,
          .nodes = nodes,
-         .transport = shape.transport,
+         .transport = shape.nodes.transport,
          .extra_config =
              "purge: {tombstone_age: " + std::to_string(shape.tombstone_age_s) + "s}\n"});
     if (!cluster) must(std::unexpected(cluster.error()));
@@ -222,12 +222,7 @@ int run(const Shape& shape) {
 int main(int argc, char** argv) {
   CLI::App app{"purge_bench: what removed keys cost a disk"};
   grey::bench::Shape shape;
-  shape.greyd = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-                "apps/greyd/greyd";
-  app.add_option("--greyd", shape.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", shape.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
+  shape.nodes.add_to(app);
   app.add_option("--minutes", shape.minutes, "of removing and writing")
       ->envname("GREY_PURGE_MINUTES")
       ->capture_default_str();

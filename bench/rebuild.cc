@@ -19,6 +19,8 @@
 #include "apps/load/bench_run.h"
 #include "base/check.h"
 #include "base/clock.h"
+#include "base/seconds.h"
+#include "bench/node_options.h"
 #include "bench/spread.h"
 #include "protocol/node_status.h"
 
@@ -33,8 +35,7 @@ constexpr double loaded_mb_s_min = 10;
 constexpr double latency_growth_max = 2;
 
 struct Shape {
-  std::string greyd;
-  std::string transport = "auto";
+  NodeOptions nodes;
   std::uint64_t keys = 20'000;
   std::size_t value_bytes = 16u << 10;
   double rate = 500;  // operations a second, under load
@@ -52,8 +53,6 @@ struct Figures {
   double p99_growth = 0;
   std::uint64_t failed = 0;  // operations
 };
-
-double in_seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 void must(const Status& status) {
   if (status) return;
@@ -111,10 +110,10 @@ class Scene {
     return directory;
   }
   dev::DevCluster make(std::size_t nodes) const {
-    auto cluster = dev::DevCluster::make({.greyd = shape_.greyd,
+    auto cluster = dev::DevCluster::make({.greyd = shape_.nodes.greyd,
                                           .directory = directory_,
                                           .nodes = nodes,
-                                          .transport = shape_.transport});
+                                          .transport = shape_.nodes.transport});
     if (!cluster) must(std::unexpected(cluster.error()));
     return *std::move(cluster);
   }
@@ -220,12 +219,7 @@ int run(const Shape& shape) {
 int main(int argc, char** argv) {
   CLI::App app{"rebuild_bench: how fast a lost disk is replaced"};
   grey::bench::Shape shape;
-  shape.greyd = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-                "apps/greyd/greyd";
-  app.add_option("--greyd", shape.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", shape.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
+  shape.nodes.add_to(app);
   app.add_option("--keys", shape.keys, "how many values")->capture_default_str();
   app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
   app.add_option("--rate", shape.rate, "operations a second under load")->capture_default_str();

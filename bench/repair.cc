@@ -23,6 +23,8 @@
 #include "base/check.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "base/seconds.h"
+#include "bench/node_options.h"
 #include "bench/prefill.h"
 #include "bench/spread.h"
 #include "cluster/ring/token.h"
@@ -38,8 +40,7 @@ constexpr std::uint32_t victim = 3;
 constexpr const char* tenant = "bench";
 
 struct Shape {
-  std::string greyd;
-  std::string transport = "auto";
+  NodeOptions nodes;
   std::uint64_t keys = 1'000'000;
   std::uint64_t changed = 1'000;
   std::size_t value_bytes = 100;
@@ -96,7 +97,7 @@ class Scene {
     must(cluster_.start(victim));
     const Look after = wait_until_in_sync();
     Figures figures;
-    figures.converged_s = std::chrono::duration<double>(clock_.now() - began).count();
+    figures.converged_s = in_seconds(clock_.now() - began);
     figures.moved_kib = static_cast<double>(after.wire_bytes - before.wire_bytes) / 1024;
     figures.leaves = static_cast<double>(after.leaves - before.leaves);
     const double records = static_cast<double>(names.size() * record_bytes());
@@ -113,9 +114,9 @@ class Scene {
     return directory;
   }
   dev::DevCluster make() const {
-    auto cluster = dev::DevCluster::make({.greyd = shape_.greyd,
+    auto cluster = dev::DevCluster::make({.greyd = shape_.nodes.greyd,
                                           .directory = directory_,
-                                          .transport = shape_.transport,
+                                          .transport = shape_.nodes.transport,
                                           .extra_config = "repair: {hint_bytes: 0}\n"});
     if (!cluster) must(std::unexpected(cluster.error()));
     return *std::move(cluster);
@@ -246,12 +247,7 @@ int run(const Shape& shape) {
 int main(int argc, char** argv) {
   CLI::App app{"repair_bench: a node that was away is brought up to date"};
   grey::bench::Shape shape;
-  shape.greyd = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-                "apps/greyd/greyd";
-  app.add_option("--greyd", shape.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", shape.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
+  shape.nodes.add_to(app);
   app.add_option("--keys", shape.keys, "how many there are")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "base/seconds.h"
 #include "bench/compare/core/wording.h"
 #include "bench/compare/environment.h"
 #include "bench/compare/processor_watch.h"
@@ -126,7 +127,7 @@ int run(const Arguments& arguments) {
                 .notes = warnings_about(output)};
   char measured[64];
   std::snprintf(measured, sizeof measured, "%d, %g s each after %g s of warm-up", arguments.rounds,
-                arguments.seconds, std::chrono::duration<double>(options.warm_up).count());
+                arguments.seconds, in_seconds(options.warm_up));
   report.environment.emplace_back("rounds", measured);
   report.environment.emplace_back("keys", std::to_string(arguments.keys));
   report.rows = run_rows(arguments, options, build / "bench");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
+#include "base/seconds.h"
 
 namespace grey::compare {
 
@@ -71,9 +72,7 @@ bool is_told(const Contestant& contestant, std::span<const Column> shown, const 
 }
 
 std::string in_words(const Pauses& pauses) {
-  const auto ms = [](Duration time) {
-    return figure(std::chrono::duration<double, std::milli>(time).count()) + " ms";
-  };
+  const auto ms = [](Duration time) { return figure(in_milliseconds(time)) + " ms"; };
   return figure(pauses.share * 100) + " % of the time; up to " + ms(pauses.longest) +
          " at once; one moment in 1,000 waits for " + ms(pauses.wait_p999) + " or longer";
 }

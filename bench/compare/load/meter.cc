@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "base/seconds.h"
 #include "bench/compare/load/usage.h"
 
 namespace grey::compare {
@@ -62,7 +63,7 @@ void Meter::end_measured(MonotonicTime now) {
   const Duration servers = processor_time(options_.servers) - servers_time_;
   const Duration own = own_processor_time() - own_time_;
   const auto operations = static_cast<double>(latency_.count() + untimed_);
-  const double seconds = std::chrono::duration<double>(now - measured_from_).count();
+  const double seconds = in_seconds(now - measured_from_);
   auto& measures = sample_.measures;
   measures[measure::per_second] = operations / seconds;
   if (operations > 0) {

@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
+#include "base/system_message.h"
 
 namespace grey::compare {
 
@@ -72,7 +72,7 @@ const std::string& SystemCallCounter::obstacle() {
   static const std::string text = []() -> std::string {
     if (tracepoint() == 0) return "the kernel's tracepoints can not be read (root can)";
     const int event = open_event(::getpid());
-    if (event < 0) return std::string("perf_event_open: ") + std::strerror(errno);
+    if (event < 0) return "perf_event_open: " + system_message(errno);
     ::close(event);
     return {};
   }();
