@@ -20,7 +20,7 @@ COMPARE ?=
 # make install: where to, and what to put in front of that (for packages).
 PREFIX ?= /usr/local
 DESTDIR ?=
-# What lint gives to clang-tidy: "changed" (since the merge base with main), "cores" or "all".
+# What lint gives to clang-tidy: "changed" (since the merge base with main), "product" or "all".
 TIDY ?= changed
 
 space := $(subst ,, )
@@ -50,7 +50,7 @@ help:
 	@echo '  make model         the protocol models with larger bounds (model/README.md)'
 	@echo '  make determinism   same seed, same simulated run, in builds of two compilers'
 	@echo '  make format        rewrite the sources in the project style (format-check only looks)'
-	@echo '  make lint          structure rules and clang-tidy (TIDY=changed|cores|all)'
+	@echo '  make lint          structure rules and clang-tidy (TIDY=changed|product|all)'
 	@echo '  make deps          only install the Debian packages (tools/install-deps.sh --help)'
 	@echo '  make clean         remove build/'
 	@echo
@@ -136,6 +136,7 @@ format format-check:
 lint: deps
 	@tools/install-deps.sh lint
 	@python3 tools/lint_structure.py
+	@python3 -B tools/tidy_test.py
 	@tools/tidy.py $(TIDY) $(JOBS)
 
 clean:

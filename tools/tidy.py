@@ -2,27 +2,28 @@
 """clang-tidy-19 with the checks of .clang-tidy. It takes seconds per file, so it runs on a choice:
 
   changed   files that differ from the merge base with main, or are not committed (the default)
-  cores     the pure cores, where every byte from outside is judged; what CI runs
+  product   all libraries and programs, without tests and benchmarks; what CI runs
   all       everything, and with the path-sensitive clang-analyzer checks, which take three times
             as long as all others together
 
 Headers are checked through the files that include them.
 
-Most of a file's time goes into the standard library's headers, so the files of a core's folder are
-looked at as one. Only if that finds anything, be it two private names that are the same, each is
-looked at by itself.
+Most of a file's time goes into the standard library's headers, so the product's files of a folder
+are looked at as one. Only if that does not compile, as with two private names that are the same, each
+is looked at by itself.
 """
 import argparse
 import concurrent.futures
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import time
 
 sys.dont_write_bytecode = True
-from structure.rules import PURE  # noqa: E402
+from structure.rules import HARNESS  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 BUILD = ROOT / "build/lint"
@@ -38,10 +39,10 @@ def git(*arguments, may_fail=False):
 
 def chosen_groups(choice):
     """Lists of files that are looked at together."""
-    if choice == "cores":
+    if choice == "product":
         folders = {}
-        for path in git("ls-files", "--", *(f"{core}/*.cc" for core in PURE)):
-            if not path.endswith("_test.cc"):
+        for path in git("ls-files", "--", "*.cc"):
+            if not path.endswith("_test.cc") and path.split("/")[0] not in HARNESS:
                 folders.setdefault(os.path.dirname(path), []).append(path)
         return sorted(folders.values(), key=len, reverse=True)
     if choice == "all":
@@ -58,16 +59,18 @@ def chosen_groups(choice):
 
 def join(files):
     """Writes them into one file, beside its compile command. Their text, not an #include of each:
-    some checks look at the main file only."""
+    some checks look at the main file only. Returns it, and where each of its lines is from."""
     lines = []
+    origins = []
     included = set()
     for path in files:
         known = set(included)  # a file that has one twice is still found out
-        for line in (ROOT / path).read_text().splitlines():
+        for number, line in enumerate((ROOT / path).read_text().splitlines(), 1):
             if line in known:
                 known.remove(line)
                 continue
             lines.append(line)
+            origins.append(f"{ROOT / path}:{number}")
             if line.startswith("#include"):
                 included.add(line)
     first = str(ROOT / files[0])
@@ -77,8 +80,9 @@ def join(files):
     like = next(entry for entry in json.loads((BUILD / "compile_commands.json").read_text())
                 if entry["file"] == first)
     entry = {key: value.replace(first, str(joined)) for key, value in like.items()}
+    entry["command"] += " -Wno-shadow"  # of one file's names by another's
     joined.with_name("compile_commands.json").write_text(json.dumps([entry]))
-    return joined
+    return joined, origins
 
 
 def findings(path, commands, checks):
@@ -93,11 +97,14 @@ def findings(path, commands, checks):
 
 def is_clean(files, checks):
     if len(files) > 1:
-        joined = join(files)
-        found = findings(joined, joined.parent, checks)
-        if not found:
-            return True
-        print(f"tidy: file by file, because of {found.splitlines()[0]}", flush=True)
+        joined, origins = join(files)
+        found = re.sub(re.escape(str(joined)) + r":(\d+)", lambda at: origins[int(at[1]) - 1],
+                       findings(joined, joined.parent, checks))
+        clashes = [line for line in found.splitlines() if "[clang-diagnostic-error]" in line]
+        if not clashes:
+            print(found, end="", flush=True)
+            return not found
+        print(f"tidy: file by file, because of {clashes[0]}", flush=True)
     found = "".join(findings(path, BUILD, checks) for path in files)
     print(found, end="", flush=True)
     return not found
@@ -106,7 +113,7 @@ def is_clean(files, checks):
 def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("choice", nargs="?", default="changed", choices=["changed", "cores", "all"])
+    parser.add_argument("choice", nargs="?", default="changed", choices=["changed", "product", "all"])
     parser.add_argument("jobs", nargs="?", type=int, default=os.cpu_count())
     given = parser.parse_args()
     os.chdir(ROOT)
