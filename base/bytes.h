@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/prefetch.h"
+
 namespace grey {
 
 using Bytes = std::string;
@@ -56,9 +58,8 @@ class SharedBytes {
   /// For whoever will copy or drop it soon: has the processor fetch the count of its owners, which
   /// lies behind the bytes of a copy_of().
   [[gnu::always_inline]] void fetch_owners() const noexcept {
-    constexpr std::uintptr_t count_end = 23;  // padding, a pointer and two counts
-    const auto end = reinterpret_cast<std::uintptr_t>(view_.data()) + view_.size();
-    __builtin_prefetch(reinterpret_cast<const void*>(end + count_end));  // NOLINT(*-int-to-ptr)
+    constexpr std::ptrdiff_t counts_at = 8;  // in libstdc++'s block, which has 40 bytes and padding
+    prefetch_bytes(view_.data(), std::ssize(view_) + counts_at, 40);
   }
 
  private:

@@ -37,5 +37,7 @@ grey_program(purge_bench SOURCES purge_bench.cc DEPS base client dev_cluster LIB
 add_dependencies(purge_bench greyd)
 grey_program(placement_bench SOURCES placement.cc DEPS base cluster_ring)
 grey_program(lincheck_bench SOURCES lincheck.cc DEPS base lincheck LIBS benchmark::benchmark)
+grey_program(prefetch_bench SOURCES prefetch.cc DEPS base
+  LIBS benchmark::benchmark benchmark::benchmark_main)
 add_subdirectory(compare)
 add_subdirectory(instructions)
