@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/prefetch.h"
+
 namespace grey::storage {
 namespace {
 
@@ -16,6 +18,7 @@ static_assert(block_bytes_min > sizeof(Bytes) && copied_bytes_max > sizeof(Bytes
 
 void WriteBatch::put(ByteView key, Bytes value) {
   bytes_ += key.size() + value.size();
+  prefetch_room(changes_);
   const ByteView kept_key = copy(key);
   changes_.emplace_back(kept_key, keep(std::move(value)));
 }
@@ -33,6 +36,7 @@ ByteView WriteBatch::copy(ByteView bytes) {
   if (blocks_.empty() || blocks_.back().capacity() - blocks_.back().size() < bytes.size()) {
     const std::size_t usual = std::clamp(bytes_, block_bytes_min, block_bytes_max);
     blocks_.emplace_back().reserve(std::max(usual, bytes.size()));
+    prefetch_bytes(blocks_.back().data(), 0, usual);  // another thread had it last
   }
   Bytes& block = blocks_.back();
   const std::size_t at = block.size();

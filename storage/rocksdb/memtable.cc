@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 #include "base/random.h"
 #include "storage/rocksdb/memtable_lists.h"
 
@@ -105,6 +106,9 @@ class Memtable final : public rocksdb::MemTableRep {
     const int levels = std::min(1 + more, MemtableEntry::levels_max);
     char* memory = nullptr;
     MemTableRep::Allocate(MemtableEntry::overhead_bytes(levels) + bytes, &memory);
+    // RocksDB's arena hands out each block from its end: the entries after the next few.
+    constexpr std::size_t ahead_bytes = 1024;
+    prefetch_bytes(memory, -std::ptrdiff_t{ahead_bytes}, std::min(bytes, ahead_bytes));
     MemtableEntry* const entry = MemtableEntry::make(memory, levels);
     *data = entry->data();
     return entry;
