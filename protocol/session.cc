@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 #include "protocol/handshake.h"
 #include "protocol/session_core.h"
 
@@ -240,5 +241,6 @@ bool Session::may_have_been_sent(std::uint64_t request_id) const noexcept {
 std::uint64_t Session::unread_output_bytes() const noexcept { return core_->unread_output_bytes(); }
 const PeerInfo& Session::peer() const noexcept { return core_->peer(); }
 SessionStats Session::stats() const noexcept { return core_->stats(); }
+void Session::fetch() const noexcept { prefetch(*core_); }
 
 }  // namespace grey::protocol

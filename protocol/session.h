@@ -157,6 +157,8 @@ class Session {
   /// Valid once established.
   const PeerInfo& peer() const noexcept;
   SessionStats stats() const noexcept;
+  /// Has the processor fetch its state; changes nothing.
+  void fetch() const noexcept;
 
  private:
   class Core;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 
 namespace grey::rpc {
 
@@ -89,6 +90,14 @@ void ConnectionCore::begin_closing(const Error& reason) {
   arm(close_deadline_);
 }
 
+// One of many connections has mostly left the processor's cache since its last turn, and a message
+// would wait for its lines one after the other.
+void ConnectionCore::fetch_if_idle() const noexcept {
+  if (turn_posted_ || depth_ > 0) return;
+  prefetch(*this);
+  session_.fetch();
+}
+
 void ConnectionCore::post_turn() {
   if (turn_posted_ || disposed_) return;
   instant();  // from here on it is kept
@@ -171,6 +180,7 @@ void ConnectionCore::continue_drain() {
 }
 
 void ConnectionCore::on_receive(std::string_view bytes) {
+  fetch_if_idle();
   Scope scope(*this);
   silent_since_ = never;
   session_.receive(bytes, now_);

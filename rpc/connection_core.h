@@ -99,6 +99,7 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
 
   // connection_core.cc
   void read_clocks() { now_ = {executor_.now(), executor_.unix_time_ns()}; }
+  void fetch_if_idle() const noexcept;
   void post_turn();
   void turn();
   void flush();

@@ -107,6 +107,7 @@ std::uint64_t ConnectionCore::spare_bytes(flowcontrol::Pool pool) const noexcept
 Status ConnectionCore::answer(std::uint32_t slot, std::uint32_t generation,
                               const protocol::ResponseOptions& options,
                               const protocol::Body& body) {
+  fetch_if_idle();
   PeerRequest* request = find_request(slot, generation);
   if (request == nullptr) return std::unexpected(close_reason_);
   Status answered;

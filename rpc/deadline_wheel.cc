@@ -7,10 +7,11 @@
 
 namespace grey::rpc {
 
-DeadlineWheel::DeadlineWheel() { heads_.fill(none); }
-
 void DeadlineWheel::set(std::uint32_t slot, MonotonicTime deadline, MonotonicTime now) {
-  if (slot >= nodes_.size()) nodes_.resize(std::max<std::size_t>(slot + 1, nodes_.size() * 2));
+  if (slot >= nodes_.size()) {
+    nodes_.resize(std::max<std::size_t>(slot + 1, nodes_.size() * 2));
+    heads_.resize(bucket_count, none);
+  }
   Node& node = nodes_[slot];
   GREY_CHECK(node.tick == -1);
   if (size_ == 0) current_ = now.time_since_epoch() / tick;

@@ -15,8 +15,6 @@ class DeadlineWheel {
  public:
   static constexpr Duration tick = std::chrono::milliseconds(4);
 
-  DeadlineWheel();
-
   /// Sets the deadline of `slot`, which has none.
   void set(std::uint32_t slot, MonotonicTime deadline, MonotonicTime now);
   /// Drops it, if it is set.
@@ -41,7 +39,7 @@ class DeadlineWheel {
   }
   void unlink(std::uint32_t slot) noexcept;
 
-  std::array<std::uint32_t, bucket_count> heads_;
+  std::vector<std::uint32_t> heads_;  // by bucket; none before the first set()
   std::array<std::uint64_t, bucket_count / 64> occupied_{};  // buckets with entries
   std::vector<Node> nodes_;                                  // by slot
   std::int64_t current_ = 0;                                 // every tick before it was expired

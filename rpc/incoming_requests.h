@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "base/prefetch.h"
 #include "flowcontrol/memory_budget.h"
 #include "protocol/session.h"
 
@@ -31,6 +32,7 @@ class PeerRequests {
     }
     const std::uint32_t slot = free_.back();
     free_.pop_back();
+    if (!free_.empty()) prefetch(slots_[free_.back()]);
     PeerRequest& request = slots_[slot];
     request.is_used = true;
     request.is_cancelled = false;
