@@ -3,6 +3,8 @@
 #include <cstdio>
 #include <variant>
 
+#include "base/seconds.h"
+
 namespace grey::sim {
 
 namespace {
@@ -112,8 +114,7 @@ std::string Trace::to_string(const History& history) const {
   std::string out;
   for (const auto& [at, text] : all) {
     char time[32];
-    std::snprintf(time, sizeof time, "%11.3f ms  ",
-                  std::chrono::duration<double, std::milli>(at - began_).count());
+    std::snprintf(time, sizeof time, "%11.3f ms  ", in_milliseconds(at - began_));
     out += time + text + "\n";
   }
   return out;

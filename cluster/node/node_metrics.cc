@@ -3,6 +3,8 @@
 #include <chrono>
 #include <numeric>
 
+#include "base/seconds.h"
+
 namespace grey::cluster {
 
 namespace {
@@ -10,8 +12,6 @@ namespace {
 using enum metrics::Kind;
 using Figures = const NodeFigures&;
 using Out = metrics::Family&;
-
-double seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 double value_of(auto figure) { return static_cast<double>(figure); }
 
@@ -77,7 +77,7 @@ constexpr NodeMetric table[] = {
     {{"grey_node_incarnation", gauge, "", "How many times the node was started on its data"},
      [](Figures n, Out out) { out.add(value_of(n.incarnation)); }},
     {{"grey_node_uptime_seconds", gauge, "", "Since this start"},
-     [](Figures n, Out out) { out.add(seconds(n.uptime)); }},
+     [](Figures n, Out out) { out.add(in_seconds(n.uptime)); }},
     {{"grey_topology_epoch", gauge, "", "The configured cluster.epoch"},
      [](Figures n, Out out) { out.add(value_of(n.epoch)); }},
     {{"grey_topology_nodes", gauge, "", "Nodes in the configured topology"},
@@ -149,7 +149,7 @@ constexpr NodeMetric table[] = {
       "Of those, the ones that had to wait for it"},
      [](Figures n, Out out) { out.add(value_of(n.admission.counters().waited)); }},
     {{"grey_admission_wait_seconds_total", counter, "", "What these have waited, together"},
-     [](Figures n, Out out) { out.add(seconds(n.admission.counters().wait_total)); }},
+     [](Figures n, Out out) { out.add(in_seconds(n.admission.counters().wait_total)); }},
     {{"grey_refused_total", counter, "reason",
       "Operations answered overloaded before they were begun: would have waited too long (delay), "
       "the queue was full (full), too little time was left (deadline)"},
@@ -467,7 +467,7 @@ constexpr NodeMetric table[] = {
      [](Figures n, Out out) {
        for (const PeerView& peer : n.peers) {
          const Duration round_trip = peer.lane(protocol::Lane::control).state.round_trip;
-         if (round_trip > Duration{0}) out.add(of_peer(peer), seconds(round_trip));
+         if (round_trip > Duration{0}) out.add(of_peer(peer), in_seconds(round_trip));
        }
      }},
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/seconds.h"
 #include "cluster/node/peer_messages.h"
 
 namespace grey::cluster {
@@ -20,8 +21,7 @@ std::string sentence_of(NodeId peer, std::size_t ranges, std::uint64_t keys, Dur
   std::snprintf(text, sizeof text,
                 "repair: in sync with node %u again, %.1f s after it came up: %zu ranges compared, "
                 "%llu keys differed",
-                peer, std::chrono::duration<double>(took).count(), ranges,
-                static_cast<unsigned long long>(keys));
+                peer, in_seconds(took), ranges, static_cast<unsigned long long>(keys));
   return text;
 }
 

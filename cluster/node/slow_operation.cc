@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdio>
 
+#include "base/seconds.h"
 #include "cluster/node/operation_figures.h"
 
 namespace grey::cluster {
@@ -13,7 +14,7 @@ constexpr std::size_t shown_bytes_max = 64;
 
 std::string milliseconds(Duration duration) {
   std::array<char, 32> text{};
-  const double value = std::chrono::duration<double, std::milli>(duration).count();
+  const double value = in_milliseconds(duration);
   std::snprintf(text.data(), text.size(), "%.1f", value);
   return text.data();
 }
