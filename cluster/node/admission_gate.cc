@@ -1,5 +1,6 @@
 #include "cluster/node/admission_gate.h"
 
+#include <bit>
 #include <utility>
 
 #include "base/check.h"
@@ -37,6 +38,22 @@ std::string_view why(breaker::Verdict verdict) {
 bool is_success(ErrorCode code) {
   return code == ErrorCode::ok || code == ErrorCode::not_found ||
          code == ErrorCode::precondition_failed || code == ErrorCode::not_all_replicas;
+}
+
+// All that has to be known of an operation in service is in its responder's cookie: its kind, and
+// above that when it began. That wraps around, and its age is right for a century all the same.
+constexpr std::uint64_t kinds = breaker::work_kind_count;
+static_assert(std::has_single_bit(kinds));
+
+std::uint64_t cookie_of(WorkKind kind, MonotonicTime started) {
+  return static_cast<std::uint64_t>(started.time_since_epoch().count()) * kinds +
+         std::to_underlying(kind);
+}
+
+WorkKind kind_of(std::uint64_t cookie) { return static_cast<WorkKind>(cookie % kinds); }
+
+Duration age_of(std::uint64_t cookie, MonotonicTime now) {
+  return Duration((cookie_of(kind_of(cookie), now) - cookie) / kinds);
 }
 
 }  // namespace
@@ -93,26 +110,15 @@ std::size_t AdmissionGate::parked() {
 
 void AdmissionGate::start(WorkKind kind, const rpc::IncomingRequest& request,
                           rpc::Responder responder) {
-  std::uint32_t slot = free_head_;
-  if (slot == no_slot) {
-    slot = static_cast<std::uint32_t>(in_service_.size());
-    in_service_.emplace_back();
-  } else {
-    free_head_ = in_service_[slot].next_free;
-  }
-  in_service_[slot] = {kind, executor_->now(), no_slot};
   admission_.started();
-  responder.observe(shared_from_this(), slot);
+  responder.observe(shared_from_this(), cookie_of(kind, executor_->now()));
   handler_(request, std::move(responder));
 }
 
 void AdmissionGate::on_answered(std::uint64_t cookie, ErrorCode code) {
-  const auto slot = static_cast<std::uint32_t>(cookie);
-  InService& done = in_service_[slot];
-  done.next_free = std::exchange(free_head_, slot);
   if (executor_ == nullptr) return;
   const MonotonicTime now = executor_->now();
-  admission_.finished(done.kind, now - done.started, is_success(code), now);
+  admission_.finished(kind_of(cookie), age_of(cookie, now), is_success(code), now);
   if (!queue_.empty()) post_pump();
 }
 

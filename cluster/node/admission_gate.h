@@ -12,7 +12,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "breaker/admission.h"
 #include "cluster/node/owned_request.h"
@@ -55,11 +54,6 @@ class AdmissionGate final : public rpc::AnswerObserver,
     rpc::Responder responder;
     MonotonicTime arrived, wait_until;
   };
-  struct InService {
-    breaker::WorkKind kind = breaker::WorkKind::read;
-    MonotonicTime started{};
-    std::uint32_t next_free = 0;
-  };
 
   AdmissionGate(transport::Executor& executor, const breaker::AdmissionOptions& options,
                 Random random, Handler handler, Parked parked);
@@ -75,16 +69,12 @@ class AdmissionGate final : public rpc::AnswerObserver,
   void sweep();
   std::optional<Waiting> account(std::optional<Waiting> taken);
 
-  static constexpr std::uint32_t no_slot = ~0u;
-
   transport::Executor* executor_;  // null: closed
   breaker::Admission admission_;
   Handler handler_;
   Parked parked_;
   flowcontrol::FairQueue<Waiting> queue_;
   std::uint64_t queued_bytes_ = 0;
-  std::vector<InService> in_service_;  // by cookie
-  std::uint32_t free_head_ = no_slot;
   bool pump_posted_ = false;
   transport::TimerId sweep_timer_ = 0;
 };
