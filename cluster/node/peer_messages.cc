@@ -216,12 +216,6 @@ SharedBytes encode_peer_reply(const ReplicaReply& reply, Bytes& head) {
   return reply.record.value;
 }
 
-bool is_plain_vote(const ReplicaReply& reply) noexcept {
-  const bool has_record = reply.value_included || reply.record.kind != RecordKind::absent;
-  return reply.error == ErrorCode::ok && reply.granted && !has_record &&
-         reply.range_promise.same_interval(reply.key_promise);
-}
-
 void encode_plain_vote(const ReplicaReply& reply, Bytes& head) {
   append(head, head_bytes_max, [&reply](char* to) {
     to = msgpack::put_nil(msgpack::put_array_header(to, 2));

@@ -47,9 +47,7 @@ SharedBytes encode_peer_request(const ReplicaRequest& request, Bytes& head);
 SharedBytes encode_peer_reply(const ReplicaReply& reply, Bytes& head);
 /// In HELLO's features: "I understand plain votes".
 inline constexpr std::uint64_t plain_votes_feature = 1ull << protocol::feature::first_of_others;
-/// Whether the answer tells a home that has asked for an ACCEPT no more than: granted.
-bool is_plain_vote(const ReplicaReply& reply) noexcept;
-/// Appends such an answer without all that is known: 3 bytes instead of 120.
+/// Appends a plain vote without all that is known: 3 bytes instead of 120.
 void encode_plain_vote(const ReplicaReply& reply, Bytes& head);
 
 /// `chunked` is the message that `body` lies in, if it came in chunks: a large value shares it.

@@ -111,4 +111,11 @@ struct ReplicaReply {
   }
 };
 
+/// Whether the answer tells a home that has asked for an ACCEPT no more than: granted.
+inline bool is_plain_vote(const ReplicaReply& reply) noexcept {
+  const bool has_record = reply.value_included || reply.record.kind != RecordKind::absent;
+  return reply.error == ErrorCode::ok && reply.granted && !has_record &&
+         reply.range_promise.same_interval(reply.key_promise);
+}
+
 }  // namespace grey::cluster

@@ -310,7 +310,7 @@ void Replica::gate(BatchNumber batch, ReplicaReply&& answer, ReplyCallback&& rep
   const bool is_durable =
       batch <= durable_number_ || options_.bugs.has(PlantedBug::answered_before_durable);
   if (is_durable) return reply(answer);
-  gated_.add({batch, std::move(answer), std::move(reply), executor_.now()});
+  gated_.add(batch, std::move(answer), std::move(reply), executor_.now());
 }
 
 void Replica::on_committed(BatchNumber batch, const Status& status) {

@@ -39,6 +39,33 @@ TEST_F(ReplicaGating, AnAcceptIsAnsweredOnlyOnceItIsDurable) {
   EXPECT_TRUE(answer(asked).granted);
 }
 
+TEST_F(ReplicaGating, APlainVoteWaitsTooAndLosesNothingMeanwhile) {
+  answer(raise_floor(at(1)));
+  answer(prepare_range(at(2)));
+  const auto asked = accept("k", at(2, 5));
+  run_until_just_before_the_sync();
+  EXPECT_FALSE(asked->reply.has_value());
+  const ReplicaReply vote = answer(asked);
+  EXPECT_TRUE(is_plain_vote(vote));
+  EXPECT_EQ(vote.epoch, options_.epoch);
+  EXPECT_EQ(vote.range_promise, at(2));
+  EXPECT_EQ(vote.key_promise, at(2, 5));
+  EXPECT_EQ(vote.purge_floor, at(1));
+  EXPECT_GE(vote.commit_wait, milliseconds(10));
+}
+
+TEST_F(ReplicaGating, AnswersWithNewsKeepThemAmongPlainVotes) {
+  answer(prepare_range(at(1)));
+  const auto plain = accept("k", at(1, 3));
+  const auto too_old = accept("k", at(1, 2));
+  const auto of_another = accept("other", at(2));
+  EXPECT_TRUE(answer(plain).granted);
+  EXPECT_FALSE(answer(too_old).granted);
+  EXPECT_EQ(answer(too_old).key_promise, at(1, 3));
+  EXPECT_TRUE(answer(of_another).granted);
+  EXPECT_EQ(answer(of_another).key_promise, at(2));
+}
+
 TEST_F(ReplicaGating, ARangePromiseIsAnsweredOnlyOnceItIsDurable) {
   const auto asked = prepare_range(at(1));
   run_until_just_before_the_sync();
