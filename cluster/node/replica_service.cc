@@ -1,6 +1,7 @@
 #include "cluster/node/replica_service.h"
 
-#include <memory>
+#include <boost/smart_ptr/intrusive_ptr.hpp>
+#include <boost/smart_ptr/intrusive_ref_counter.hpp>
 #include <utility>
 
 #include "cluster/node/message_group.h"
@@ -10,11 +11,14 @@ namespace grey::cluster {
 
 namespace {
 
-/// The answers to a group, which leave together, in the order in which they came.
-class GroupAnswers : public std::enable_shared_from_this<GroupAnswers> {
+/// The answers to a group, which leave together, in the order in which they came. Each message
+/// owns it, all on one thread: an atomic count would wait each time for all stores before it.
+class GroupAnswers
+    : public boost::intrusive_ref_counter<GroupAnswers, boost::thread_unsafe_counter> {
  public:
   GroupAnswers(transport::Executor& executor, rpc::Responder responder, bool plain_votes)
       : executor_(executor), responder_(std::move(responder)), plain_votes_(plain_votes) {}
+  ~GroupAnswers() { cancel_timer(); }
 
   void expect() noexcept { ++missing_; }
   void add(std::uint32_t number, const ReplicaReply& reply) {
@@ -39,20 +43,23 @@ class GroupAnswers : public std::enable_shared_from_this<GroupAnswers> {
 
  private:
   void watch_stragglers() {
-    executor_.post([self = shared_from_this()] {
-      if (self->is_over_) return;
-      const auto give_up = [group = std::weak_ptr(self)] {
-        if (const auto there = group.lock()) there->answer();
-      };
-      self->timer_ = self->executor_.schedule_after(ReplicaService::straggler_patience, give_up);
+    executor_.post([this, self = boost::intrusive_ptr(this)] {
+      if (is_over_) return;
+      timer_ = executor_.schedule_after(ReplicaService::straggler_patience, [this] {
+        timer_ = 0;
+        boost::intrusive_ptr(this)->answer();
+      });
     });
+  }
+  void cancel_timer() {
+    if (timer_ != 0) executor_.cancel(std::exchange(timer_, 0));
   }
   void settle() {
     if (--missing_ == 0) answer();
   }
   void answer() {
     if (std::exchange(is_over_, true)) return;
-    if (timer_ != 0) executor_.cancel(timer_);
+    cancel_timer();
     if (is_malformed_) {
       (void)responder_.refuse(ErrorCode::bad_request, "malformed group");
     } else {
@@ -96,7 +103,8 @@ void ReplicaService::on_request(const rpc::IncomingRequest& request, rpc::Respon
 
 void ReplicaService::on_group(const rpc::IncomingRequest& group, rpc::Responder responder) {
   const bool plain_votes = (group.peer->hello.features & plain_votes_feature) != 0;
-  const auto answers = std::make_shared<GroupAnswers>(executor_, std::move(responder), plain_votes);
+  // Not const: a callback that has to copy it to move is put on the heap.
+  boost::intrusive_ptr answers(new GroupAnswers(executor_, std::move(responder), plain_votes));
   const auto serve = [&] {
     router_.fetch(requests_);
     for (std::size_t i = 0; i < requests_.size(); ++i) {

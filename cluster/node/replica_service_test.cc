@@ -45,6 +45,16 @@ class ReplicaServiceTest : public ::testing::Test {
     const SharedBytes value = encode_peer_request(request, head);
     group_.add(method_of(request), head, value.view());
   }
+  /// A read that is answered at once, and a promise that waits for node 2's disk.
+  void add_a_straggler() {
+    add(read(false));
+    ASSERT_EQ(ask(group_.body()), ErrorCode::ok);  // the key is in memory from here on
+    storage::MemoryDiskOptions& disk = w_.process(2).disk().options();
+    disk.sync_latency_min = disk.sync_latency_max = 2s;
+    ReplicaRequest promise = read(false);
+    promise.body = PrepareRequest{{w_.topology.epoch, 1000, 1, 1, 1}, false};
+    add(promise);
+  }
   ReplicaRequest read(bool want_value) {
     const Ring& ring = w_.process(1).node().store().ring();
     const KeyName key = KeyName::make("test", "key", token_of("test", "key"));
@@ -76,6 +86,30 @@ TEST_F(ReplicaServiceTest, AMalformedGroupIsRefusedAsAWhole) {
   EXPECT_EQ(ask(number_alone), ErrorCode::bad_request);
   EXPECT_EQ(ask(Bytes("\x92\x40\x01", 3)), ErrorCode::bad_request);  // not a message
   EXPECT_EQ(ask(group_.body()), ErrorCode::ok);
+}
+
+TEST_F(ReplicaServiceTest, AGroupIsAnsweredWithoutAMessageThatTakesTooLong) {
+  add_a_straggler();
+  const MonotonicTime began = w_.world.now();
+  EXPECT_EQ(ask(group_.body()), ErrorCode::ok);
+  EXPECT_EQ(answers_, (std::map<std::uint32_t, ErrorCode>{{0, ErrorCode::ok}}));
+  EXPECT_GE(w_.world.now() - began, ReplicaService::straggler_patience);
+  w_.world.run_for(3s);  // the promise comes through, and its answer goes nowhere
+  group_.clear();
+  add(read(false));
+  EXPECT_EQ(ask(group_.body()), ErrorCode::ok);
+}
+
+TEST_F(ReplicaServiceTest, ANodeThatEndsWhileAGroupWaitsLeavesNoTimerBehind) {
+  add_a_straggler();
+  w_.process(1).node().peers().call(
+      2, protocol::Lane::data,
+      {.method = peer_method::group, .deadline = w_.world.now() + 5s, .reply_bytes_max = 4096},
+      {group_.body(), {}}, [this](const rpc::Reply& reply) { answers_ = {{0, reply.code}}; });
+  w_.world.run_for(ReplicaService::straggler_patience / 2);
+  w_.process(2).kill();
+  w_.world.run_for(1s);
+  EXPECT_NE(answers_.at(0), ErrorCode::ok);
 }
 
 }  // namespace
