@@ -104,14 +104,15 @@ void Coordinator::start(OperationHandle handle, OperationRequest request, Monoto
     execute(handle, running, running.operation.begin_prepare(), now);
   } else {
     running.in_home_keys = home_keys_.hash_of(running.name());
+    running.in_writers = writers_.hash_of(running.name());
     // Rule 9: one write of a key at a time.
     if (options_.bugs.has(PlantedBug::home_writes_side_by_side)) {
       ready_.push_back(handle);
       return run_ready(now);
     }
-    Running* const writer = writers_.find(running.name());
+    Running* const writer = writers_.find(running.name(), running.in_writers);
     if (writer == nullptr) {
-      writers_.insert(running);
+      writers_.insert(running, running.in_writers);
       running.serialised = true;
       ready_.push_back(handle);
     } else if (writer->waiting.size() < options_.queue_per_key_max) {
@@ -330,7 +331,10 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
   if (const Running* const third = operations_.find(handle + 3)) {
     prefetch(third->home);
     third->operation.request().value.fetch_owners();
-    if (third->serialised) home_keys_.fetch_place(third->in_home_keys);
+    if (third->serialised) {
+      home_keys_.fetch_place(third->in_home_keys);
+      writers_.fetch_place(third->in_writers);
+    }
   }
   const Running* const second = operations_.find(handle + 2);
   if (second != nullptr && second->serialised) home_keys_.fetch(second->in_home_keys);
@@ -528,7 +532,7 @@ void Coordinator::after_write(const Running& running, const OperationResult& res
 }
 
 void Coordinator::release_key(Running& ended) {
-  writers_.erase(ended);
+  writers_.erase(ended, ended.in_writers);
   if (ended.waiting.empty()) return;
   const OperationHandle next = ended.waiting.front();
   ended.waiting.pop_front();
@@ -536,7 +540,7 @@ void Coordinator::release_key(Running& ended) {
   Running& writer = operations_.at(next);
   writer.waiting = std::move(ended.waiting);
   writer.serialised = true;
-  writers_.insert(writer);
+  writers_.insert(writer, writer.in_writers);
   ready_.push_back(next);
 }
 

@@ -162,6 +162,10 @@ class Coordinator final : private BallotSource {
   [[gnu::always_inline]] void fetch_place(RangeToken range) const noexcept {
     ranges_.fetch_place(range);
   }
+  /// Where to find out whether a write of the key has to wait for another one.
+  [[gnu::always_inline]] void fetch_turn(ByteView key) const noexcept {
+    writers_.fetch_place(writers_.hash_of(key));
+  }
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   /// No answer will come (the connection is gone, the deadline of the call has passed).
   void on_no_reply(NodeId from, const RequestId& id, MonotonicTime now);
@@ -216,9 +220,9 @@ class Coordinator final : private BallotSource {
     bool is_round = false;           // what is due is the end of a round's patience
     std::uint8_t rounds_timed_out = 0;
     std::uint32_t step = 0;
-    NameHash in_home_keys = {};          // of a write's key
-    bool serialised = false;             // holds its key
-    std::list<OperationHandle> waiting;  // for the key, if this holds it; mostly none
+    NameHash in_home_keys = {}, in_writers = {};  // of a write's key
+    bool serialised = false;                      // holds its key
+    std::list<OperationHandle> waiting;           // for the key, if this holds it; mostly none
     std::size_t reply_value_bytes = 0;
     std::size_t request_bytes = 0;
     OperationStages stages = {};

@@ -47,7 +47,7 @@ class HomeKeys {
   void remember(ByteView key, const Ballot& promise, const Record& chosen);
   void forget(ByteView key);
   /// Have the processor fetch what remember() will need, as NameTable does.
-  NameHash hash_of(ByteView key) const noexcept { return write_of_.hash_to_fetch(key); }
+  NameHash hash_of(ByteView key) const noexcept { return write_of_.hash_of(key); }
   [[gnu::always_inline]] void fetch_place(NameHash key) const noexcept {
     write_of_.fetch_place(key);
   }

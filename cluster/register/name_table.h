@@ -26,11 +26,14 @@ template <typename T>
 class NameTable {
  public:
   std::size_t size() const noexcept { return size_; }
+  /// For whoever needs a name more than once. Names come from clients. Where the table is, they
+  /// cannot know, so they cannot choose names that all belong to one place either.
+  NameHash hash_of(ByteView name) const noexcept { return NameHash{xxh3_64(name, seed_)}; }
 
   /// Null if there is none.
-  T* find(ByteView name) const noexcept {
+  T* find(ByteView name) const noexcept { return size_ == 0 ? nullptr : find(name, hash_of(name)); }
+  T* find(ByteView name, NameHash hash) const noexcept {
     if (size_ == 0) return nullptr;
-    const std::uint64_t hash = hash_of(name);
     for (std::size_t at = home_of(hash); slots_[at].object != nullptr; at = behind(at)) {
       if (slots_[at].hash != hash) continue;
       prefetch(*slots_[at].object);  // while its name is waited for
@@ -41,7 +44,7 @@ class NameTable {
   /// Has the processor fetch the objects of these names, fetched_together_max at most, all at once.
   /// Returns where they are likely to be, or null, without a look at them.
   [[gnu::always_inline]] auto fetch(std::span<const ByteView> names) const noexcept {
-    std::array<std::uint64_t, fetched_together_max> hashes;
+    std::array<NameHash, fetched_together_max> hashes;
     std::array<const T*, fetched_together_max> places{};
     GREY_CHECK(names.size() <= places.size());
     if (size_ == 0) return places;
@@ -50,15 +53,14 @@ class NameTable {
       __builtin_prefetch(&slots_[home_of(hashes[i])]);
     }
     for (std::size_t i = 0; i < names.size(); ++i) {
-      places[i] = likely(NameHash{hashes[i]});
+      places[i] = likely(hashes[i]);
       if (places[i] != nullptr) prefetch(*places[i]);
     }
     return places;
   }
   /// The same for one name, in two steps with other work between them.
-  NameHash hash_to_fetch(ByteView name) const noexcept { return NameHash{hash_of(name)}; }
   [[gnu::always_inline]] void fetch_place(NameHash hash) const noexcept {
-    if (size_ > 0) __builtin_prefetch(&slots_[home_of(std::to_underlying(hash))]);
+    if (size_ > 0) __builtin_prefetch(&slots_[home_of(hash)]);
   }
   [[gnu::always_inline]] void fetch(NameHash hash) const noexcept {
     if (const T* const object = likely(hash)) prefetch(*object);
@@ -66,8 +68,8 @@ class NameTable {
   /// Its object, unless two names have one hash: good for fetching only.
   const T* likely(NameHash hash) const noexcept {
     if (size_ == 0) return nullptr;
-    std::size_t at = home_of(std::to_underlying(hash));
-    while (slots_[at].object != nullptr && NameHash{slots_[at].hash} != hash) at = behind(at);
+    std::size_t at = home_of(hash);
+    while (slots_[at].object != nullptr && slots_[at].hash != hash) at = behind(at);
     return slots_[at].object;
   }
   /// The one that is there.
@@ -78,15 +80,17 @@ class NameTable {
   }
 
   /// `object` stays where it is, and none of its name is there yet.
-  void insert(T& object) {
+  void insert(T& object) { insert(object, hash_of(object.name())); }
+  void insert(T& object, NameHash hash) {
     if (2 * (size_ + 1) > slots_.size()) grow();
-    place({hash_of(object.name()), &object});
+    place({hash, &object});
     ++size_;
   }
 
   /// `object` is there.
-  void erase(const T& object) noexcept {
-    std::size_t gap = home_of(hash_of(object.name()));
+  void erase(const T& object) noexcept { erase(object, hash_of(object.name())); }
+  void erase(const T& object, NameHash hash) noexcept {
+    std::size_t gap = home_of(hash);
     while (slots_[gap].object != &object) gap = behind(gap);
     // Whoever was placed further behind for want of room moves up: a search ends at the first gap.
     for (std::size_t at = behind(gap); slots_[at].object != nullptr; at = behind(at)) {
@@ -101,16 +105,14 @@ class NameTable {
 
  private:
   struct Slot {
-    std::uint64_t hash = 0;
+    NameHash hash{};
     T* object = nullptr;
   };
 
-  // Names come from clients. Where the table is, they cannot know, so they cannot choose names that
-  // all belong to one place either.
-  std::uint64_t hash_of(ByteView name) const noexcept { return xxh3_64(name, seed_); }
-
   // The number of slots is a power of two.
-  std::size_t home_of(std::uint64_t hash) const noexcept { return hash & (slots_.size() - 1); }
+  std::size_t home_of(NameHash hash) const noexcept {
+    return std::to_underlying(hash) & (slots_.size() - 1);
+  }
   std::size_t behind(std::size_t at) const noexcept { return (at + 1) & (slots_.size() - 1); }
   std::size_t distance(std::size_t from, std::size_t to) const noexcept {
     return (to - from) & (slots_.size() - 1);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 
 namespace grey::cluster {
 
@@ -110,6 +111,7 @@ std::optional<LoneRead> StoreNode::read_alone(const KeyName& key, bool wants_val
 
 void StoreNode::finish(OperationHandle handle, OperationResult result) {
   callbacks_.fetch(handle + 2);  // operations mostly end in the order in which they began
+  prefetch_room(finished_->waiting);
   // The coordinator may not be entered again from here, and the callback may want to: defer it.
   finished_->waiting.emplace_back(std::move(*callbacks_.take(handle)), std::move(result));
   if (finished_->waiting.size() > 1) return;
@@ -177,7 +179,11 @@ void StoreNode::fetch(std::span<const OperationRequest> requests) const {
     ranges.at(i) = ring_.end_of(range);
     coordinator_.fetch_place(ranges[i]);
     replica_.ranges().fetch_place(ranges[i]);
-    if (requests[i].kind == OperationKind::get) read[reads++] = requests[i].key.packed;
+    if (requests[i].kind == OperationKind::get) {
+      read[reads++] = requests[i].key.packed;
+    } else {
+      coordinator_.fetch_turn(requests[i].key.packed);
+    }
   }
   for (std::size_t i = 0; i < requests.size(); ++i) fetch(ranges[i]);
   replica_.fetch({read.data(), reads});
@@ -214,6 +220,7 @@ std::uint64_t StoreNode::unix_time_ms() const {
 void StoreNode::send(NodeId to, const RequestId& id, const ReplicaRequest& request) {
   if (to != self_) return peers_.send(to, id, request);
   // The coordinator is in the middle of a step: its own replica answers once that is over.
+  prefetch_room(local_.requests);
   local_.ids.push_back(id);
   local_.requests.push_back(request);
   if (!std::exchange(local_posted_, true)) {
