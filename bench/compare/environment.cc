@@ -17,9 +17,9 @@ namespace grey::compare {
 
 namespace {
 
-/// The first line that a program prints.
-std::string first_line_of(const char* command) {
-  std::FILE* pipe = ::popen(command, "r");
+/// The first line of what it says to --version.
+std::string version_of(const std::string& program) {
+  std::FILE* pipe = ::popen(("'" + program + "' --version").c_str(), "r");
   if (pipe == nullptr) return "unknown";
   char line[256] = {};
   const bool read = std::fgets(line, sizeof line, pipe) != nullptr;
@@ -77,13 +77,13 @@ std::string utc_now() {
   return out;
 }
 
-Pairs describe_environment(const std::string& directory) {
+Pairs describe_environment(const std::string& directory, const Programs& programs) {
   return {{"kernel", kernel()},
           {"processors", processor()},
           {"memory", memory()},
           {"file system", name_of(file_system_of(directory))},
-          {"etcd", first_line_of("/usr/bin/etcd --version")},
-          {"Redis", first_line_of("/usr/bin/redis-server --version")},
+          {"etcd", version_of(programs.etcd)},
+          {"Redis", version_of(programs.redis)},
           {"gRPC", grpc::Version()}};
 }
 

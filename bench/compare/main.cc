@@ -31,9 +31,11 @@ struct Arguments {
   std::vector<std::string> only;
   std::vector<std::string> without;
   std::string before;
+  std::string etcd = Programs().etcd;
+  std::string redis = Programs().redis;
   std::uint64_t keys = Shape().keys;
   int rounds = 5;
-  double seconds = 2;
+  double seconds = 1;
   bool with_long = false;
   bool strict = false;
 };
@@ -111,6 +113,8 @@ int run(const Arguments& arguments) {
   fs::create_directories(output);
   RunOptions options;
   options.programs = programs_in(build);
+  options.programs.etcd = fs::absolute(arguments.etcd);
+  options.programs.redis = fs::absolute(arguments.redis);
   if (!arguments.before.empty()) options.before = programs_in(fs::absolute(arguments.before));
   options.directory = output / "data";
   options.without = arguments.without;
@@ -121,7 +125,7 @@ int run(const Arguments& arguments) {
   options.progress = show_progress;
 
   Report report{.started = utc_now(),
-                .environment = describe_environment(output),
+                .environment = describe_environment(output, options.programs),
                 .settings = {},
                 .rows = {},
                 .notes = warnings_about(output)};
@@ -186,6 +190,12 @@ int main(int argc, char** argv) {
                  "another build folder: Grey as it is there takes turns with this one, and the "
                  "peers stay away. For whoever makes it faster")
       ->check(CLI::ExistingDirectory);
+  app.add_option("--etcd", arguments.etcd, "the program, if another one than Debian's")
+      ->check(CLI::ExistingFile)
+      ->capture_default_str();
+  app.add_option("--redis", arguments.redis, "the same of Redis, or of a fork of it")
+      ->check(CLI::ExistingFile)
+      ->capture_default_str();
   app.add_option("--rounds", arguments.rounds, "of every row")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();

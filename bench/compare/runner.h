@@ -18,7 +18,7 @@ struct RunOptions {
   std::uint64_t keys = Shape().keys;
   int rounds = 5;
   Duration warm_up = std::chrono::milliseconds(500);
-  Duration measured = std::chrono::seconds(2);
+  Duration measured = std::chrono::seconds(1);
   std::function<void(const std::string&)> progress = [](const std::string&) {};
 };
 

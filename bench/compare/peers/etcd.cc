@@ -86,6 +86,8 @@ struct Swapping {
 
 class Etcd final : public System {
  public:
+  explicit Etcd(const Programs& programs) : program_(programs.etcd) {}
+
   Status start(const std::string& directory) override {
     const auto ports = processes_.reserve_ports(2 * nodes);
     if (!ports) return std::unexpected(ports.error());
@@ -109,7 +111,7 @@ class Etcd final : public System {
           {"--quota-backend-bytes", "8589934592"},
           {"--logger", "zap"},
           {"--log-level", "error"}};
-      std::vector<std::string> arguments = {"etcd"};
+      std::vector<std::string> arguments = {program_};
       for (const auto& [flag, value] : flags) arguments.insert(arguments.end(), {flag, value});
       if (Status up = processes_.start(arguments, directory + "/" + name + ".log"); !up) return up;
     }
@@ -160,6 +162,7 @@ class Etcd final : public System {
     return fail(ErrorCode::connect_timeout, "etcd has no leader");
   }
 
+  const std::string program_;
   Processes processes_;
   std::string leader_;
   std::vector<std::int64_t> revisions_;
@@ -167,6 +170,8 @@ class Etcd final : public System {
 
 }  // namespace
 
-std::unique_ptr<System> make_etcd(const Programs&) { return std::make_unique<Etcd>(); }
+std::unique_ptr<System> make_etcd(const Programs& programs) {
+  return std::make_unique<Etcd>(programs);
+}
 
 }  // namespace grey::compare

@@ -38,8 +38,7 @@ Result<std::vector<std::uint16_t>> Processes::reserve_ports(std::size_t count) {
   return ports_.numbers();
 }
 
-Status Processes::start(std::vector<std::string> arguments, const std::string& log_file) {
-  if (arguments.front().find('/') == std::string::npos) arguments.front().insert(0, "/usr/bin/");
+Status Processes::start(const std::vector<std::string>& arguments, const std::string& log_file) {
   const auto id = dev::spawn(arguments, log_file);
   if (!id) return std::unexpected(id.error());
   ids_.push_back(*id);

@@ -20,8 +20,8 @@ class Processes {
 
   /// `count` ports for the servers, which are kept from others as long as this lives.
   Result<std::vector<std::uint16_t>> reserve_ports(std::size_t count);
-  /// Starts arguments[0], which is a path, or a name to be found in /usr/bin.
-  Status start(std::vector<std::string> arguments, const std::string& log_file);
+  /// Starts arguments[0], which is a path.
+  Status start(const std::vector<std::string>& arguments, const std::string& log_file);
   /// Until something accepts connections on the port. Fails with connect_timeout, and with the log
   /// of a process that has ended instead.
   Status wait_for(std::uint16_t port);

@@ -81,7 +81,7 @@ class Getting final : public Dialogue {
 
 class Redis final : public System {
  public:
-  explicit Redis(bool durable) : durable_(durable) {}
+  Redis(const Programs& programs, bool durable) : program_(programs.redis), durable_(durable) {}
 
   Status start(const std::string& directory) override {
     const auto ports = processes_.reserve_ports(durable_ ? 3 : 1);
@@ -109,7 +109,7 @@ class Redis final : public System {
 
  private:
   std::vector<std::string> arguments_for(std::uint16_t port, const std::string& home) const {
-    std::vector<std::string> out = {"redis-server"};
+    std::vector<std::string> out = {program_};
     const auto add = [&](const std::string& flag, const std::string& value) {
       out.push_back(flag);
       out.push_back(value);
@@ -155,6 +155,7 @@ class Redis final : public System {
     return fail(ErrorCode::connect_timeout, "the replicas of Redis do not follow");
   }
 
+  const std::string program_;
   const bool durable_;
   std::uint16_t port_ = 0;
   Processes processes_;
@@ -162,11 +163,11 @@ class Redis final : public System {
 
 }  // namespace
 
-std::unique_ptr<System> make_redis_durable(const Programs&) {
-  return std::make_unique<Redis>(true);
+std::unique_ptr<System> make_redis_durable(const Programs& programs) {
+  return std::make_unique<Redis>(programs, true);
 }
-std::unique_ptr<System> make_redis_memory(const Programs&) {
-  return std::make_unique<Redis>(false);
+std::unique_ptr<System> make_redis_memory(const Programs& programs) {
+  return std::make_unique<Redis>(programs, false);
 }
 
 }  // namespace grey::compare

@@ -33,6 +33,8 @@ class System {
 struct Programs {
   std::string greyd;
   std::string folder;  // of the comparison's own: compare_bare_server and others
+  std::string etcd = "/usr/bin/etcd";
+  std::string redis = "/usr/bin/redis-server";
 };
 
 struct SystemKind {
