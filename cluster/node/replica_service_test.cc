@@ -100,7 +100,7 @@ TEST_F(ReplicaServiceTest, AGroupIsAnsweredWithoutAMessageThatTakesTooLong) {
   EXPECT_EQ(ask(group_.body()), ErrorCode::ok);
 }
 
-TEST_F(ReplicaServiceTest, ANodeThatEndsWhileAGroupWaitsLeavesNoTimerBehind) {
+TEST_F(ReplicaServiceTest, AGroupThatWaitsEndsWithItsNode) {
   add_a_straggler();
   w_.process(1).node().peers().call(
       2, protocol::Lane::data,
