@@ -15,6 +15,8 @@ namespace grey::transport::uring {
 class BusyPoll {
  public:
   static constexpr Duration length = std::chrono::microseconds(100);
+  /// Between two looks while the ring's flag is up for nothing, when each is a system call.
+  static constexpr Duration false_alarm_pause = std::chrono::microseconds(5);
 
   /// Asked once for each wait. If it is, one of the other two tells how it went.
   bool is_worth_it() noexcept {

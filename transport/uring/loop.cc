@@ -147,8 +147,10 @@ bool Loop::look_out(MonotonicTime due) {
   }
   clock_.begin_callback();
   const MonotonicTime end = std::min(due, clock_.now() + BusyPoll::length);
+  MonotonicTime next_look{};
   while (time_until(end) > Duration::zero()) {
-    ring_->collect_rest();
+    if (clock_.now() < next_look) continue;
+    if (ring_->collect_rest()) next_look = clock_.now() + BusyPoll::false_alarm_pause;
     if (!ring_->has_completions()) continue;
     busy_poll_.succeeded();
     return true;

@@ -170,20 +170,27 @@ void Ring::enter(unsigned completions_min, unsigned flags, io_uring_getevents_ar
 /// A kernel that was asked for one completion posts little more (Linux 6.13 and newer), though much
 /// may have come while the thread slept. Its flag tells whether there is more, but may be left
 /// over.
-void Ring::collect_rest() {
+bool Ring::collect_rest() {
   constexpr int rounds_max = 16;
   unsigned before = io_uring_cq_ready(&ring_);
   for (int round = 0; round < rounds_max; ++round) {
-    if ((IO_URING_READ_ONCE(*ring_.sq.kflags) & IORING_SQ_TASKRUN) == 0) return;
+    if ((IO_URING_READ_ONCE(*ring_.sq.kflags) & IORING_SQ_TASKRUN) == 0) return false;
     ++counters_.syscalls;
     io_uring_get_events(&ring_);
     const unsigned ready = io_uring_cq_ready(&ring_);
-    if (ready == before) return;
+    if (ready == before) return true;
     before = ready;
   }
+  return false;
 }
 
-void Ring::submit_and_poll() { enter(0, IORING_ENTER_GETEVENTS, nullptr); }
+void Ring::submit_and_poll() {
+  constexpr unsigned holds_back = IORING_SQ_TASKRUN | IORING_SQ_CQ_OVERFLOW;
+  if (io_uring_sq_ready(&ring_) == 0 && (IO_URING_READ_ONCE(*ring_.sq.kflags) & holds_back) == 0) {
+    return;
+  }
+  enter(0, IORING_ENTER_GETEVENTS, nullptr);
+}
 
 void Ring::reap(CallbackClock& clock) {
   constexpr unsigned batch_max = 128;

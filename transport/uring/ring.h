@@ -57,10 +57,13 @@ class Ring {
 
   /// Submits, then sleeps until a completion or for at most `limit` (never: no limit).
   void submit_and_wait(Duration limit);
-  /// Submits and lets the kernel post what has completed, without sleeping.
+  /// Submits and lets the kernel post what has completed, without sleeping; no system call if there
+  /// is nothing of either.
   void submit_and_poll();
-  /// Lets the kernel post what has completed since; no system call if there is nothing.
-  void collect_rest();
+  /// Lets the kernel post what has completed since; no system call if its flag says that there is
+  /// nothing. True if the flag has promised more than there was: it stays up then until something
+  /// does complete.
+  bool collect_rest();
   /// Hands the completions that are there to their targets, each a callback to `clock`. Once a
   /// target is preferred it may leave some, where a stream brings much.
   void reap(CallbackClock& clock);

@@ -1,4 +1,4 @@
-// What the machine is told of a ring that sleeps.
+// When a ring calls the kernel, and what the machine is told of one that sleeps.
 #include "transport/uring/ring.h"
 
 #include <gtest/gtest.h>
@@ -57,6 +57,50 @@ TEST(Ring, ThoseThatSleepAreNotCountedAsWaitingForADisk) {
   ::eventfd_write(wake.get(), 1);
   EXPECT_GE(fewest, 0);
   EXPECT_TRUE(fewest < rings / 2 || !kernel_can) << fewest;
+}
+
+/// A ring of this thread with room for so few completions.
+class RingPoll : public ::testing::Test {
+ protected:
+  static constexpr unsigned completions_max = 4;
+
+  void SetUp() override { ASSERT_TRUE(ring_->enable()); }
+  void TearDown() override { ring_->disable(); }
+  void watch_event() {
+    io_uring_sqe* entry = ring_->next_entry();
+    io_uring_prep_poll_add(entry, event_.get(), POLLIN);
+    ring_->launch(entry, nobody_, 0);
+  }
+
+  const Descriptor event_{::eventfd(0, EFD_CLOEXEC)};
+  Counters counters_;
+  Unanswered nobody_;
+  CallbackClock clock_;
+  const std::unique_ptr<Ring> ring_ = std::move(
+      *Ring::create({.submission_entries = 4, .completion_entries = completions_max}, counters_));
+};
+
+TEST_F(RingPoll, CallsTheKernelOnlyToSubmitOrToCollect) {
+  watch_event();
+  for (int i = 0; i < 10; ++i) ring_->submit_and_poll();
+  EXPECT_EQ(counters_.syscalls, 1u);
+  EXPECT_FALSE(ring_->has_completions());
+  ::eventfd_write(event_.get(), 1);
+  ring_->submit_and_poll();
+  EXPECT_EQ(ring_->completions(), 1u);
+}
+
+TEST_F(RingPoll, CollectsWhatTheQueueHadNoRoomFor) {
+  for (unsigned i = 0; i < completions_max + 2; ++i) {
+    io_uring_sqe* entry = ring_->next_entry();
+    io_uring_prep_nop(entry);
+    ring_->launch(entry, nobody_, 0);
+  }
+  ring_->submit_and_poll();
+  ASSERT_EQ(ring_->completions(), completions_max);
+  ring_->reap(clock_);
+  ring_->submit_and_poll();
+  EXPECT_EQ(ring_->completions(), 2u);
 }
 
 }  // namespace
