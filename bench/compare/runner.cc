@@ -68,7 +68,9 @@ class RowRun {
       for (std::size_t i = 0; i < count; ++i) {
         const std::size_t next = (i + static_cast<std::size_t>(round)) % count;
         options_.progress(plan_.id + ": round " + std::to_string(round + 1) + " of " +
-                          std::to_string(options_.rounds) + ", " + entrants_[next].name);
+                          std::to_string(options_.rounds) + " (" +
+                          std::to_string(turn_length() / milliseconds(1)) + " ms), " +
+                          entrants_[next].name);
         row_.contestants[next].rounds.push_back(measure(entrants_[next]));
       }
     }
@@ -119,13 +121,15 @@ class RowRun {
     if (std::ranges::count(row_.problems, problem) == 0) row_.problems.push_back(problem);
   }
 
+  /// What is measured of a turn.
+  Duration turn_length() const {
+    return std::chrono::duration_cast<Duration>(options_.measured * plan_.time_factor);
+  }
+
   Sample measure(Entrant& entrant) {
     if (entrant.system == nullptr) return {};
     const std::vector<pid_t> processes = entrant.system->processes();
-    Meter meter(
-        {.warm_up = options_.warm_up,
-         .measured = std::chrono::duration_cast<Duration>(options_.measured * plan_.time_factor),
-         .servers = processes});
+    Meter meter({.warm_up = options_.warm_up, .measured = turn_length(), .servers = processes});
     Shape shape = plan_.shape;
     shape.keys_visited = entrant.operations;
     const Status driven = entrant.system->drive(shape, meter);

@@ -40,23 +40,27 @@ def run(given, perf, read):
         if given.system == USUAL_SYSTEM:  # what other clusters do at rest would count as its own
             command += ["--without", "grey-spread,grey-library"]
         recorded = f"{folder}/perf.data"
-        turn = re.compile(rf": round 2 of 2, ({given.system})$")
+        turn = re.compile(rf": round 2 of 2 \((?P<ms>\d+) ms\), (?P<name>{given.system})$")
         name = None
         with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
                               text=True) as running:
             for line in running.stderr:
                 print(line, end="", file=sys.stderr)
                 found = turn.search(line.rstrip())
-                if not found or found[1].endswith(", before") or name:
+                if not found or found["name"].endswith(", before") or name:
                     continue
-                name = found[1]
+                name = found["name"]
+                seconds = int(found["ms"]) / 1000 - WARM_UP_SECONDS  # some rows have shorter turns
+                if seconds <= 0:
+                    running.terminate()
+                    sys.exit(f"a turn of {found['ms']} ms is too short to record; raise --seconds")
                 time.sleep(WARM_UP_SECONDS)
                 # The other cluster's may still be busy with what it was filled with.
                 servers = [int(line.split()[0]) for line in subprocess.run(
                     ["pgrep", "-a", "-P", str(running.pid)], capture_output=True, text=True,
                     check=True).stdout.splitlines() if "-before/" not in line]
                 subprocess.run(["perf", "record", "-q", *perf(running.pid, servers), "-o", recorded,
-                                "--", "sleep", str(given.seconds - WARM_UP_SECONDS)], check=True)
+                                "--", "sleep", str(seconds)], check=True)
                 processes = running.pid, servers
         if not name:
             sys.exit(f"no system of the row {given.row} is called {given.system}")
