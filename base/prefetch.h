@@ -38,6 +38,15 @@ template <typename T>
   prefetch_bytes(&object, 0, sizeof(T));
 }
 
+/// For memory that is written piece after piece, before the piece of so many bytes at `place`: as
+/// much of it `distance_bytes` further on (or back, if that is the way), so that each line is asked
+/// for once.
+[[gnu::always_inline]] inline void prefetch_following(const void* place, std::size_t bytes,
+                                                      std::ptrdiff_t distance_bytes) noexcept {
+  const auto bytes_max = static_cast<std::size_t>(std::max(distance_bytes, -distance_bytes));
+  prefetch_bytes(place, distance_bytes, std::min(bytes, bytes_max));
+}
+
 /// Before each push_back() to a vector whose memory is used again after a while: where the element
 /// after the next one is going to be.
 template <typename T>

@@ -13,8 +13,7 @@ void GroupWriter::add(std::uint32_t number, ByteView message, ByteView rest) {
   const std::size_t begin = bytes_.empty() ? header_room : bytes_.size();
   const std::size_t size = message.size() + rest.size();
   char* const bytes = resize_for_overwrite(bytes_, begin + 2 * msgpack::header_bytes_max + size);
-  constexpr std::size_t ahead_bytes = 512;
-  prefetch_bytes(bytes + begin, ahead_bytes, std::min(size, ahead_bytes));
+  prefetch_following(bytes + begin, size, 512);
   char* to = msgpack::put_uint(bytes + begin, number);
   to = msgpack::put_bin_header(to, static_cast<std::uint32_t>(size));
   to = std::copy(message.begin(), message.end(), to);

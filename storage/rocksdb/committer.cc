@@ -256,9 +256,9 @@ Status Committer::merge_group() {
   for (const Entry& entry : group_) {
     if (!entry.refusal) continue;
     for (const auto& change : entry.batch.changes()) {
-      constexpr std::size_t ahead_bytes = 1024;  // the memory is new, or another thread's last
-      prefetch_bytes(merged_.Data().data() + merged_.GetDataSize(), ahead_bytes,
-                     std::min(change.key.size() + change.value.value_or("").size(), ahead_bytes));
+      // The memory is new, or another thread's last.
+      prefetch_following(merged_.Data().data() + merged_.GetDataSize(),
+                         change.key.size() + change.value.value_or("").size(), 1024);
       const auto status =
           change.value ? merged_.Put(change.key, *change.value) : merged_.Delete(change.key);
       if (!status.ok()) return std::unexpected(to_error(status, "commit"));

@@ -107,8 +107,7 @@ class Memtable final : public rocksdb::MemTableRep {
     char* memory = nullptr;
     MemTableRep::Allocate(MemtableEntry::overhead_bytes(levels) + bytes, &memory);
     // RocksDB's arena hands out each block from its end: the entries after the next few.
-    constexpr std::size_t ahead_bytes = 1024;
-    prefetch_bytes(memory, -std::ptrdiff_t{ahead_bytes}, std::min(bytes, ahead_bytes));
+    prefetch_following(memory, bytes, -1024);
     MemtableEntry* const entry = MemtableEntry::make(memory, levels);
     *data = entry->data();
     return entry;
