@@ -1,6 +1,7 @@
 // Gets that come in bursts: which of their reads travel together, and whom they may wait for.
 #include <gtest/gtest.h>
 
+#include "cluster/node/group_answers.h"
 #include "cluster/node/testing/node_world.h"
 
 namespace grey::cluster {
@@ -63,7 +64,7 @@ TEST_F(GroupedReads, APeerThatHasToWaitForItsDiskAfterAllIsReplacedByTheThird) {
   world_.put(*client_, "key7", nullptr);
   world_.world.run_for(1ms);
   get_all("key", ErrorCode::ok);
-  EXPECT_LT(world_.world.now() - began, ReplicaService::straggler_patience);
+  EXPECT_LT(world_.world.now() - began, GroupAnswers::straggler_patience);
 }
 
 }  // namespace

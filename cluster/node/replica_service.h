@@ -15,11 +15,6 @@ namespace grey::cluster {
 
 class ReplicaService {
  public:
-  /// A group whose other messages are answered waits no longer for one that takes long (its key has
-  /// to be read from the disk, or is being written with a large value): that one is asked about
-  /// again, if it matters.
-  static constexpr Duration straggler_patience = std::chrono::milliseconds(100);
-
   /// `router` outlives the service, `executor` all answers, too.
   ReplicaService(ShardRouter& router, transport::Executor& executor,
                  const protocol::DataLimits& limits)

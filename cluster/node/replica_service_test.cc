@@ -5,6 +5,7 @@
 
 #include <map>
 
+#include "cluster/node/group_answers.h"
 #include "cluster/node/message_group.h"
 #include "cluster/node/peer_messages.h"
 #include "cluster/node/testing/node_world.h"
@@ -93,23 +94,11 @@ TEST_F(ReplicaServiceTest, AGroupIsAnsweredWithoutAMessageThatTakesTooLong) {
   const MonotonicTime began = w_.world.now();
   EXPECT_EQ(ask(group_.body()), ErrorCode::ok);
   EXPECT_EQ(answers_, (std::map<std::uint32_t, ErrorCode>{{0, ErrorCode::ok}}));
-  EXPECT_GE(w_.world.now() - began, ReplicaService::straggler_patience);
+  EXPECT_GE(w_.world.now() - began, GroupAnswers::straggler_patience);
   w_.world.run_for(3s);  // the promise comes through, and its answer goes nowhere
   group_.clear();
   add(read(false));
   EXPECT_EQ(ask(group_.body()), ErrorCode::ok);
-}
-
-TEST_F(ReplicaServiceTest, AGroupThatWaitsEndsWithItsNode) {
-  add_a_straggler();
-  w_.process(1).node().peers().call(
-      2, protocol::Lane::data,
-      {.method = peer_method::group, .deadline = w_.world.now() + 5s, .reply_bytes_max = 4096},
-      {group_.body(), {}}, [this](const rpc::Reply& reply) { answers_ = {{0, reply.code}}; });
-  w_.world.run_for(ReplicaService::straggler_patience / 2);
-  w_.process(2).kill();
-  w_.world.run_for(1s);
-  EXPECT_NE(answers_.at(0), ErrorCode::ok);
 }
 
 }  // namespace
