@@ -35,12 +35,13 @@ class Watcher {
         continue;
       }
       for (const metrics::Family& family : process->node().metrics()) {
-        if (moved_.contains(family.about.name)) continue;
+        const std::string_view name = family.about.name;
+        if (moved_.contains(name)) continue;
+        const auto [entry, is_first] = last_[process->id()].try_emplace(name, family.samples);
+        if (!is_first && std::ranges::equal(entry->second, family.samples, is_same)) continue;
+        if (!is_first || has_counted(family)) moved_.insert(name);
         const std::string text = metrics::to_text({&family, 1});
-        const auto [entry, is_first] = last_[process->id()].try_emplace(family.about.name, text);
-        if (entry->second != text || has_counted(family)) moved_.insert(family.about.name);
-        entry->second = text;
-        values_[family.about.name].insert(text.substr(text.find('\n', text.find("# TYPE")) + 1));
+        values_[name].insert(text.substr(text.find('\n', text.find("# TYPE")) + 1));
       }
     }
   }
@@ -70,6 +71,14 @@ class Watcher {
   }
 
  private:
+  static double number_of(const metrics::Sample& sample) {
+    const auto* histogram = std::get_if<metrics::LatencyHistogram>(&sample.value);
+    return histogram != nullptr ? static_cast<double>(histogram->count())
+                                : std::get<double>(sample.value);
+  }
+  static bool is_same(const metrics::Sample& a, const metrics::Sample& b) {
+    return a.labels == b.labels && number_of(a) == number_of(b);
+  }
   // A counter that is not 0 has moved, though perhaps before the first look.
   static bool has_counted(const metrics::Family& family) {
     return family.about.kind == metrics::Kind::counter &&
@@ -78,7 +87,7 @@ class Watcher {
            });
   }
 
-  std::map<NodeId, std::map<std::string_view, std::string>> last_;
+  std::map<NodeId, std::map<std::string_view, std::vector<metrics::Sample>>> last_;
   std::set<std::string_view> moved_;
   std::map<std::string_view, std::set<std::string>> values_;
 };
@@ -88,7 +97,7 @@ void start(NodeWorld& w, Watcher& watcher) {
     process->boot();
     watcher.look(w);
   }
-  watcher.run(w, 1s);
+  watcher.pass(w, 1s);
   ASSERT_TRUE(w.joined());
 }
 
