@@ -1,10 +1,8 @@
 // Disks that are full, fail or stall.
 #include <fcntl.h>
-#include <sys/stat.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <ctime>
 
 #include "apps/grey_torture/fault_layer/shared.h"
@@ -12,21 +10,6 @@
 namespace {
 
 using namespace grey::torture;
-
-/// What a process says to people and to its peers is no disk's business.
-bool is_on_disk(int file) noexcept {
-  struct stat status;
-  return file > STDERR_FILENO && ::fstat(file, &status) == 0 && S_ISREG(status.st_mode);
-}
-
-/// True if the call is to fail; errno says how.
-bool fails(const std::atomic<std::int32_t>& error, int file) noexcept {
-  const int number = error.load(std::memory_order_relaxed);
-  if (number == 0 || !is_on_disk(file)) return false;
-  ++control()->harmed;
-  errno = number;
-  return true;
-}
 
 bool write_fails(int file) noexcept {
   return control() != nullptr && fails(control()->write_error, file);
