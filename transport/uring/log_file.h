@@ -25,13 +25,18 @@ class LogFile final : public DurableFile, Target {
   LogFile(Loop& loop, std::string path, Descriptor descriptor)
       : loop_(loop), path_(std::move(path)), descriptor_(std::move(descriptor)) {}
   void on_completion(unsigned slot, int result, std::uint32_t flags) override;
+  void launch_rest();
+  /// True if `result` is of a write that took a part only, and the rest is under way now.
+  bool goes_on_after(int result);
+  void end(int result);
 
   Loop& loop_;
   const std::string path_;
   const Descriptor descriptor_;
-  unsigned slot_ = 0;      // another for each write, so that finish() takes no earlier one for it
-  std::size_t bytes_ = 0;  // being written
-  WriteCallback done_;     // while a write is under way
+  unsigned slot_ = 0;  // another for each write, so that finish() takes no earlier one for it
+  ByteView rest_;      // being written
+  std::uint64_t rest_at_ = 0;
+  WriteCallback done_;  // while a write is under way
 };
 
 }  // namespace grey::transport::uring

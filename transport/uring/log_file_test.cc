@@ -1,6 +1,7 @@
 #include "transport/uring/log_file.h"
 
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -30,10 +31,10 @@ class LogFileTest : public testing::Test {
   ~LogFileTest() override { std::filesystem::remove(path_); }
 
   /// The bytes are all `letter`; they stay until the next call.
-  ByteView block_of(char letter) {
-    block_ = Bytes(2 * block_bytes, letter);
+  ByteView block_of(char letter, std::size_t blocks = 1) {
+    block_ = Bytes((blocks + 1) * block_bytes, letter);
     const auto address = reinterpret_cast<std::uintptr_t>(block_.data());
-    return {block_.data() + (block_bytes - address % block_bytes), block_bytes};
+    return {block_.data() + (block_bytes - address % block_bytes), blocks * block_bytes};
   }
   Bytes content() const {
     std::ifstream file(path_, std::ios::binary);
@@ -122,6 +123,40 @@ TEST_F(LogFileTest, AWriteThatFailsIsAFailedSync) {
   transport_->run();
   EXPECT_EQ(code, ErrorCode::sync_failed) << "direct writes are aligned";
 }
+
+// The parameter: whether finish() waits for it, or the loop.
+class ShortWrite : public LogFileTest, public testing::WithParamInterface<bool> {};
+
+TEST_P(ShortWrite, IsFollowedByOneOfTheRest) {
+  const auto loop = std::move(*Loop::create({}));
+  const auto file = LogFile::open(*loop, path_);
+  ASSERT_TRUE(file);
+  const ByteView blocks = block_of('a', 2);
+  block_.replace(static_cast<std::size_t>(blocks.data() - block_.data()), 1, "A");
+  int answers = 0;
+  loop->post([&] {
+    // The kernel ends a write at this limit, also within a file that is larger.
+    rlimit usual{};
+    ::getrlimit(RLIMIT_FSIZE, &usual);
+    const rlimit low{2 * block_bytes, usual.rlim_max};
+    ::setrlimit(RLIMIT_FSIZE, &low);
+    file->write(blocks, block_bytes, [&](const Status& written) {
+      EXPECT_TRUE(written) << written.error().message();
+      ++answers;
+      loop->stop();
+    });
+    while (io_uring_cq_ready(loop->ring().raw()) == 0)
+      loop->ring().submit_and_wait(Duration::max());
+    ::setrlimit(RLIMIT_FSIZE, &usual);
+    EXPECT_EQ(content()[2 * block_bytes], '.') << "the write was not short";
+    if (GetParam()) file->finish();
+    EXPECT_EQ(answers, GetParam() ? 1 : 0);
+  });
+  loop->run();
+  EXPECT_EQ(answers, 1);
+  EXPECT_EQ(content(), Bytes(block_bytes, '.') + Bytes(blocks) + Bytes(block_bytes, '.'));
+}
+INSTANTIATE_TEST_SUITE_P(LogFile, ShortWrite, testing::Bool());
 
 }  // namespace
 }  // namespace grey::transport::uring
