@@ -2,10 +2,8 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdlib>
 
 namespace grey::torture {
@@ -29,18 +27,5 @@ __attribute__((constructor)) void map_control() {
 }  // namespace
 
 FaultControl* control() noexcept { return the_control; }
-
-bool is_on_disk(int file) noexcept {
-  struct stat status;
-  return file > STDERR_FILENO && ::fstat(file, &status) == 0 && S_ISREG(status.st_mode);
-}
-
-bool fails(const std::atomic<std::int32_t>& error, int file) noexcept {
-  const int number = error.load(std::memory_order_relaxed);
-  if (number == 0 || !is_on_disk(file)) return false;
-  ++control()->harmed;
-  errno = number;
-  return true;
-}
 
 }  // namespace grey::torture

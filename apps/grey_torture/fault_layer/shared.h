@@ -11,11 +11,6 @@ namespace grey::torture {
 /// Null before the layer's start, and in a process that was given no file.
 FaultControl* control() noexcept;
 
-/// What a process says to people and to its peers is no disk's business.
-bool is_on_disk(int file) noexcept;
-/// True if a call for this file is to fail with `error`, one of control()'s; errno says how.
-bool fails(const std::atomic<std::int32_t>& error, int file) noexcept;
-
 /// The function of that name that would have been called without the layer.
 template <typename Function>
 Function* next(const char* name) noexcept {
