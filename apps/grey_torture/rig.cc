@@ -114,7 +114,9 @@ Status Rig::make_cluster() {
                                  .transport = settings_.transport,
                                  .cluster_id = cluster_id,
                                  // So that removed keys are purged all the time.
-                                 .extra_config = "purge: {tombstone_age: 10s}\n",
+                                 .extra_config =
+                                     "purge: {tombstone_age: 10s}\n"
+                                     "log: {slow_operation_ms: 200}\n",
                                  .partitions = !hosts_};
   if (hosts_) options.first_port = first_port_of_hosts;
   for (std::uint32_t node = 1; node <= settings_.nodes; ++node) {
