@@ -208,10 +208,7 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
     case Step::Kind::finish:
       return end(handle, std::move(step.result), now);
     case Step::Kind::wait:
-      if (step.hurry && now + options_.settle_time < running.due) {
-        running.due = now + options_.settle_time;
-        running.is_round = false;
-      }
+      if (step.hurry) wait_shortly(running, now);
       break;
     case Step::Kind::pause:
     case Step::Kind::read:

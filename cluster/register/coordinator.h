@@ -80,7 +80,8 @@ struct CoordinatorOptions {
   /// A round without enough answers; longer with a value (time_for_value()). Answers may have
   /// values, too: an operation that runs into it again and again waits twice as long each time.
   Duration step_timeout = std::chrono::seconds(1);
-  Duration settle_time = std::chrono::milliseconds(20);  // for stragglers behind a majority
+  /// For stragglers behind a majority that does not agree; or three times what that has taken.
+  Duration settle_time = std::chrono::milliseconds(20);
   /// How long an operation of which nothing was proposed is tried while no majority answers or
   /// is connected. Then it ends as no_quorum: its client may find a node that has one.
   Duration quorum_patience = std::chrono::milliseconds(500);
@@ -254,6 +255,7 @@ class Coordinator final : private BallotSource {
   std::bitset<ReplicaSet::capacity> spared_by(const Step& step, const OperationRequest& request,
                                               std::size_t nearest, MonotonicTime now) const;
   void ask_spared(OperationHandle handle, Running& running, MonotonicTime now);
+  void wait_shortly(Running& running, MonotonicTime now) const;
   void advance(OperationHandle handle, Running& running, Step step, MonotonicTime now);
   /// Returns the answer of this node's own replica, if that has given it already.
   std::optional<ReplicaReply> send_step(OperationHandle handle, Running& running, const Step& step,

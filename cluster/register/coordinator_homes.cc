@@ -34,6 +34,7 @@ void Coordinator::acquire(RangeToken token, HomeRange& home, MonotonicTime now) 
   ++home.generation;
   home.granted.fill(false);
   home.settled.fill(false);
+  home.is_refused = false;
   home.key_round = 0;
   home.promise = mint(++home.round_seen);
   home.due = now + options_.acquire_timeout;
@@ -50,6 +51,7 @@ void Coordinator::on_range_vote(RangeToken token, HomeRange& home, std::size_t r
   home.settled[replica] = true;
   if (reply != nullptr && reply->error == ErrorCode::ok && reply->epoch == options_.epoch) {
     home.granted[replica] = reply->granted && reply->range_promise == home.promise;
+    home.is_refused = home.is_refused || !home.granted[replica];
     home.key_round = std::max(home.key_round, reply->key_promise.round);
     home.round_seen =
         std::max({home.round_seen, reply->range_promise.round, reply->key_promise.round});
@@ -66,7 +68,15 @@ void Coordinator::on_range_vote(RangeToken token, HomeRange& home, std::size_t r
     if (!is_above_keys && ++home.tries < 4) return acquire(token, home, now);
     return settle_range(token, home, true, now);
   }
-  if (granted + open >= home.replicas.majority()) return;
+  if (granted + open >= home.replicas.majority()) {
+    // Those that have answered can do the writes that wait, each under a ballot of its own.
+    const bool is_contested = home.is_refused && end - open >= home.replicas.majority();
+    if (is_contested && now + options_.settle_time < home.due) {
+      home.due = now + options_.settle_time;
+      set_timer({home.due, token, true});
+    }
+    return;
+  }
   // Refused: an older promise has a higher round. Go above it, a few times.
   if (home.round_seen > home.promise.round && ++home.tries < 4) return acquire(token, home, now);
   settle_range(token, home, false, now);

@@ -58,6 +58,16 @@ void Coordinator::ask_spared(OperationHandle handle, Running& running, Monotonic
   watch(handle, running);
 }
 
+/// A majority has answered, and that has not settled the round. Where answers take long, for a
+/// large value or on slow disks, the others are not stragglers as soon.
+void Coordinator::wait_shortly(Running& running, MonotonicTime now) const {
+  const Duration taken = now - running.stages.last.sent;
+  const MonotonicTime until = now + std::max(options_.settle_time, 3 * taken);
+  if (until >= running.due) return;
+  running.due = until;
+  running.is_round = false;
+}
+
 /// One replica is a majority of one, and always agrees with itself (rule 6).
 std::optional<LoneRead> Coordinator::read_alone(RangeToken range, const RangeState& range_state,
                                                 const KeyState& key) {

@@ -25,6 +25,7 @@ struct HomeRange {
   ReplicaSet replicas;
   std::array<bool, ReplicaSet::capacity> granted{};
   std::array<bool, ReplicaSet::capacity> settled{};
+  bool is_refused = false;  // by some replica
   std::uint32_t generation = 0;
   std::uint32_t tries = 0;
   std::uint64_t round_seen = 0;

@@ -224,9 +224,10 @@ Step Operation::on_timeout() {
       return request_.level == Level::all ? finish(ErrorCode::not_all_agreed) : prepare();
     case Phase::accepting:
       if (count(Vote::granted) >= request_.placement.replicas.majority()) return on_chosen();
-      return prepare();
-    case Phase::home_reading:
+      [[fallthrough]];
     case Phase::preparing:
+      return is_contested() ? pause() : prepare();
+    case Phase::home_reading:
       return prepare();
   }
   return {};
@@ -335,6 +336,14 @@ Step Operation::hurry() const {
   return step;
 }
 
+// A majority has answered, but not all of it with yes. Those that are silent could still decide the
+// round; another one can do without them. It must, if one has a disk that stalls: such a node is
+// connected and not suspect.
+bool Operation::is_contested() const noexcept {
+  const std::size_t refused = count(Vote::refused);
+  return refused > 0 && count(Vote::granted) + refused >= request_.placement.replicas.majority();
+}
+
 // Rule 10.
 Step Operation::advance_home_reading() {
   const ReplicaSet& replicas = request_.placement.replicas;
@@ -352,7 +361,7 @@ Step Operation::advance_home_reading() {
     return prepare();
   }
   if (all_settled()) return prepare();
-  return {};
+  return is_contested() ? hurry() : Step{};
 }
 
 Step Operation::advance_preparing() {
@@ -370,7 +379,7 @@ Step Operation::advance_preparing() {
   if (replicas.count - count(Vote::refused) - count(Vote::lost) < replicas.majority()) {
     return pause();
   }
-  return {};
+  return is_contested() ? hurry() : Step{};
 }
 
 // Rule 4: chosen is one ballot accepted by a majority.
@@ -387,7 +396,7 @@ Step Operation::advance_accepting() {
   if (replicas.count - count(Vote::refused) - count(Vote::lost) < replicas.majority()) {
     return pause();  // in doubt
   }
-  return {};
+  return is_contested() ? hurry() : Step{};
 }
 
 // The record is chosen; of level all it may not be on all replicas yet, and then it is said so.

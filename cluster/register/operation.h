@@ -195,6 +195,7 @@ class Operation {
   std::size_t needed() const noexcept;
   bool expired(const Record& record) const { return record.expired(ballots_->unix_time_ms()); }
   bool all_settled() const noexcept;
+  bool is_contested() const noexcept;
   const Record& first_granted() const noexcept;
   /// The granted replies of this step.
   Answers answers() const;
