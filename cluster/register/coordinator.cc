@@ -219,6 +219,7 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
       running.due = now + wait_of(running, step);
       running.is_round = step.kind != Step::Kind::pause;
       running.spared.reset();
+      running.stand_ins.reset();
       std::optional<ReplicaReply> own;
       if (step.kind != Step::Kind::pause) own = send_step(handle, running, step, now);
       if (step.kind == Step::Kind::accept) answer_early(handle, running, step.record);
@@ -376,6 +377,9 @@ void Coordinator::take_answer(OperationHandle handle, Running& running, std::siz
   }
   Step step = running.operation.on_reply(replica, reply);
   count_reply_values(running, running.operation.reply_value_bytes());
+  if (running.stand_ins.test(replica) && reply.error == ErrorCode::ok) {
+    latecomers_.forget(running.operation.request().placement.replicas.nodes[replica]);
+  }
   advance(handle, running, std::move(step), now);
 }
 

@@ -227,8 +227,9 @@ class Coordinator final : private BallotSource {
     std::size_t reply_value_bytes = 0;
     std::size_t request_bytes = 0;
     OperationStages stages = {};
-    bool answered = false;                          // early
-    std::bitset<ReplicaSet::capacity> spared = {};  // replicas that nobody waits for as yet
+    bool answered = false;                             // early
+    std::bitset<ReplicaSet::capacity> spared = {};     // replicas that nobody waits for as yet
+    std::bitset<ReplicaSet::capacity> stand_ins = {};  // those, once another one was late
   };
   struct Timer {
     MonotonicTime at;

@@ -46,7 +46,10 @@ void Coordinator::ask_spared(OperationHandle handle, Running& running, Monotonic
     const NodeId node = placement.replicas.nodes[i];
     if (!running.spared.test(i)) {
       const bool is_late = !running.operation.settled(i) || running.operation.useless(i);
-      if (is_late && node != options_.self) latecomers_.note(node, now);
+      if (is_late && node != options_.self) {
+        latecomers_.note(node, now);
+        running.stand_ins = running.spared;
+      }
       continue;
     }
     environment_.hurry(node);  // also before a read: the node may yet have to get what is read

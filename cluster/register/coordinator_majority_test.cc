@@ -187,6 +187,19 @@ TEST_F(CoordinatorWrites, WhoIsLateIsNotWaitedForAndNotTheFirstForAWhile) {
   EXPECT_EQ(held(), std::vector<NodeId>{3});
 }
 
+// Found by grey-torture: with both of them late once, all went on waiting for the one that stalled.
+TEST_F(CoordinatorWrites, WhoHasStoodInForALateOneIsNoLongerLateItself) {
+  for (const NodeId stand_in : {3u, 2u, 3u, 2u}) {
+    cluster_.forget_messages();
+    const OperationHandle put = start();
+    ASSERT_EQ(held(), std::vector<NodeId>{stand_in});
+    cluster_.exchange(put, {1});
+    cluster_.advance(milliseconds(50));
+    cluster_.exchange(put, {stand_in});
+    ASSERT_EQ(cluster_.error(put), ErrorCode::ok);
+  }
+}
+
 TEST_F(CoordinatorWrites, WhoRefusesIsReplacedAtOnce) {
   const OperationHandle put = start();
   cluster_.refuse(cluster_.latest(put, 2));

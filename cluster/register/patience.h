@@ -59,6 +59,11 @@ class Latecomers {
     }
     nodes_.emplace_back(node, now + remembered);
   }
+  /// It has answered in place of one that was late. On a busy machine every node is late now and
+  /// then: without this all would be latecomers, and one that stalls as good as any.
+  void forget(NodeId node) noexcept {
+    std::erase_if(nodes_, [&](const auto& late) { return late.first == node; });
+  }
   bool includes(NodeId node, MonotonicTime now) const noexcept {
     return std::ranges::any_of(
         nodes_, [&](const auto& late) { return late.first == node && now < late.second; });
