@@ -258,12 +258,13 @@ Duration Coordinator::wait_of(const Running& running, const Step& step) {
 std::size_t Coordinator::nearest_of(const Placement& placement) const {
   const ReplicaSet& replicas = placement.replicas;
   const int self = replicas.index_of(options_.self);
-  if (self >= 0 && environment_.has_vote(placement.range)) return static_cast<std::size_t>(self);
+  const bool can_answer = self >= 0 && environment_.has_vote(placement.range);
+  if (can_answer && !own_is_late_) return static_cast<std::size_t>(self);
   for (std::size_t i = 0; i < replicas.count; ++i) {
     const NodeId node = replicas.nodes[i];
     if (node != options_.self && environment_.reachable(node)) return i;
   }
-  return 0;
+  return can_answer ? static_cast<std::size_t>(self) : 0;
 }
 
 std::optional<ReplicaReply> Coordinator::send_step(OperationHandle handle, Running& running,
@@ -272,6 +273,7 @@ std::optional<ReplicaReply> Coordinator::send_step(OperationHandle handle, Runni
   const ReplicaSet& replicas = request.placement.replicas;
   ReplicaRequest message{options_.epoch, request.placement.range, request.key, {}};
   const std::size_t nearest = nearest_of(request.placement);
+  running.nearest = static_cast<std::uint8_t>(nearest);
   if (step.kind == Step::Kind::prepare) {
     ++counters_.prepares;
     message.body = PrepareRequest{step.ballot, step.want_values};
@@ -342,6 +344,7 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
 
 void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply,
                            MonotonicTime now) {
+  if (from == options_.self) own_is_late_ = false;
   if (id.for_range) {
     auto* const found = ranges_.find(id.operation);
     if (found == nullptr || found->second.generation != id.step) return;

@@ -220,6 +220,7 @@ class Coordinator final : private BallotSource {
     MonotonicTime timer_at = never;  // of its timer that counts
     bool is_round = false;           // what is due is the end of a round's patience
     std::uint8_t rounds_timed_out = 0;
+    std::uint8_t nearest = 0;  // of the current round
     std::uint32_t step = 0;
     NameHash in_home_keys = {}, in_writers = {};  // of a write's key
     bool serialised = false;                      // holds its key
@@ -251,7 +252,8 @@ class Coordinator final : private BallotSource {
   bool is_majority_connected(const ReplicaSet& replicas) const;
   bool is_cut_off(const Running& running, MonotonicTime now) const;
   void execute(OperationHandle handle, Running& running, Step&& step, MonotonicTime now);
-  /// Who sends the value along: this node's own replica, else the first that seems to be up.
+  /// Who sends the value along: this node's own replica unless it is late, else the first that
+  /// seems to be up.
   std::size_t nearest_of(const Placement& placement) const;
   std::bitset<ReplicaSet::capacity> spared_by(const Step& step, const OperationRequest& request,
                                               std::size_t nearest, MonotonicTime now) const;
@@ -311,6 +313,9 @@ class Coordinator final : private BallotSource {
   Patience read_patience_;
   Patience write_patience_;
   Latecomers latecomers_;
+  // Patience has ended with this node's own replica, and it has not answered anything since. It
+  // gets all writes at once, so it shows by itself when its disk is back.
+  bool own_is_late_ = false;
   std::priority_queue<Timer> timers_;
   CoordinatorCounters counters_;
   std::size_t reply_value_bytes_ = 0;  // of all that are running

@@ -21,11 +21,12 @@ std::bitset<ReplicaSet::capacity> Coordinator::spared_by(const Step& step,
     std::size_t next = replicas.count;
     for (std::size_t i = 0; i < replicas.count; ++i) {
       if (!spared.test(i) || !environment_.reachable(replicas.nodes[i])) continue;
-      // Who was late comes last. Else it is the next one up from this node, and from the last round
-      // to the first: everybody has another.
+      // Who is late, or was, comes last. Else it is the next one up from this node, and from the
+      // last round to the first: everybody has another.
       const auto place = [&](std::size_t of) {
         const NodeId node = replicas.nodes[of];
-        return std::pair(latecomers_.includes(node, now), NodeId(node - options_.self));
+        return std::tuple(node == options_.self && own_is_late_, latecomers_.includes(node, now),
+                          NodeId(node - options_.self));
       };
       if (next == replicas.count || place(i) < place(next)) next = i;
     }
@@ -40,13 +41,15 @@ void Coordinator::ask_spared(OperationHandle handle, Running& running, Monotonic
   const Placement& placement = request.placement;
   const bool is_read = running.stages.last.kind == RoundKind::read;
   ++(is_read ? counters_.wider_reads : counters_.wider_writes);
-  const bool lacks_value = request.wants_value && !running.operation.settled(nearest_of(placement));
+  const bool lacks_value = request.wants_value && !running.operation.settled(running.nearest);
   const ReplicaRequest read{options_.epoch, placement.range, request.key, ReadRequest{lacks_value}};
   for (std::size_t i = 0; i < placement.replicas.count; ++i) {
     const NodeId node = placement.replicas.nodes[i];
     if (!running.spared.test(i)) {
       const bool is_late = !running.operation.settled(i) || running.operation.useless(i);
-      if (is_late && node != options_.self) {
+      if (node == options_.self) {
+        own_is_late_ = own_is_late_ || !running.operation.settled(i);
+      } else if (is_late) {
         latecomers_.note(node, now);
         running.stand_ins = running.spared;
       }

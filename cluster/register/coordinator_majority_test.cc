@@ -200,6 +200,27 @@ TEST_F(CoordinatorWrites, WhoHasStoodInForALateOneIsNoLongerLateItself) {
   }
 }
 
+TEST_F(CoordinatorWrites, TheOwnReplicaIsNotWaitedForWhileItIsLate) {
+  const OperationHandle first = start();  // 2 is late with it, too, but only once
+  const auto stalled = cluster_.latest(first, home);
+  cluster_.advance(milliseconds(50));
+  cluster_.exchange(first, {2, 3});
+  ASSERT_EQ(cluster_.error(first), ErrorCode::ok);
+
+  cluster_.forget_messages();
+  cluster_.exchange(start(), {2, 3});
+  EXPECT_EQ(held(), std::vector<NodeId>{home});
+  const OperationHandle get = cluster_.start(home, ScriptedCluster::get());
+  cluster_.exchange(get, {2, 3});
+  EXPECT_EQ(cluster_.value(get), "value");
+
+  cluster_.round_trip(stalled);
+  cluster_.advance(std::chrono::seconds(10));
+  cluster_.forget_messages();
+  start();
+  EXPECT_EQ(held(), std::vector<NodeId>{3});
+}
+
 TEST_F(CoordinatorWrites, WhoRefusesIsReplacedAtOnce) {
   const OperationHandle put = start();
   cluster_.refuse(cluster_.latest(put, 2));
