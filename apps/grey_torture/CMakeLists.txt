@@ -13,7 +13,7 @@ grey_test(torture_referee_test SOURCES referee_test.cc referee.cc
   DEPS base lincheck lincheck_formats torture_core THREADS)
 
 # Only what works everywhere: with root or without, and whatever the kernel lacks.
-set(faults kill,isolation,failed_sync,clock_jump)
+set(faults kill,isolation,failed_sync,stalled_sync,clock_jump)
 if(GREY_SANITIZE)  # wants to be in a process before anything else, such as the fault layer
   set(faults kill,isolation)
 endif()
