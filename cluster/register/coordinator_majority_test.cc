@@ -201,7 +201,11 @@ TEST_F(CoordinatorWrites, WhoHasStoodInForALateOneIsNoLongerLateItself) {
 }
 
 TEST_F(CoordinatorWrites, TheOwnReplicaIsNotWaitedForWhileItIsLate) {
-  const OperationHandle first = start();  // 2 is late with it, too, but only once
+  const OperationHandle before = start();
+  cluster_.refuse(cluster_.latest(before, 2));
+  cluster_.exchange(before, {1, 3});
+  // So 3 is asked first now. It is late, too, but a latecomer is better than one that is late.
+  const OperationHandle first = start();
   const auto stalled = cluster_.latest(first, home);
   cluster_.advance(milliseconds(50));
   cluster_.exchange(first, {2, 3});
