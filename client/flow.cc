@@ -40,7 +40,7 @@ Action Flow::next(MonotonicTime now) {
   for (const NodeId node : candidates_) {
     if (!is_tried(node)) return send(node, now);
   }
-  return refusal_ ? retry(now, {}) : pause(now);
+  return refusal_.error ? retry(now) : pause(now);
 }
 
 Action Flow::send(NodeId node, MonotonicTime now) {
@@ -102,10 +102,10 @@ Action Flow::on_reply(const FlowReply& reply, MonotonicTime now) {
       return pause(now);
     case Meaning::later:
       if (!reply.end.answered) return pause(now);  // our own queue is full: the node knows nothing
-      refusal_ = last_error_;
-      return retry(now, std::chrono::milliseconds(reply.retry_after_ms));
+      note_refusal(reply);
+      return retry(now);
     default:
-      if (reply.end.sent || reply.end.answered) refusal_ = last_error_;
+      if (reply.end.sent || reply.end.answered) note_refusal(reply);
       tried_.push_back(node_);
       return next(now);
   }
@@ -136,8 +136,8 @@ Action Flow::on_success(const FlowReply& reply, MonotonicTime now) {
       return finish(ErrorCode::not_all_replicas,
                     "applied; its answer was lost, and nobody knows whether all replicas have it");
     case Outcome::never:
+      // Not first to the node that left it in doubt: the one that could tell has a majority.
       doubt_.reset();
-      tried_.clear();
       refusal_ = {};
       return cancelled_ ? finish(ErrorCode::cancelled) : next(now);
     case Outcome::unknown:
@@ -165,16 +165,20 @@ Action Flow::pause(MonotonicTime now) {
   return wait_until(now + guide_.random().between(ceiling / 2, ceiling));
 }
 
-Action Flow::retry(MonotonicTime now, Duration at_least) {
-  const Error refusal = std::exchange(refusal_, {});
+void Flow::note_refusal(const FlowReply& reply) {
+  refusal_ = {last_error_, std::chrono::milliseconds(reply.retry_after_ms)};
+}
+
+Action Flow::retry(MonotonicTime now) {
+  const Refusal refusal = std::exchange(refusal_, {});
   if (doubt_) return pause(now);
   const auto give_up = [&](std::string why) {
-    return finish(refusal.code, std::move(why) + "; last: " + refusal.message());
+    return finish(refusal.error.code, std::move(why) + "; last: " + refusal.error.message());
   };
   const std::optional<Duration> delay = backoff_.next(guide_.random());
   if (!delay) return give_up("tried " + std::to_string(result_.attempts) + " times");
   if (!guide_.may_retry(now)) return give_up("too many retries are under way to try again");
-  return wait_until(now + std::max(at_least, *delay));
+  return wait_until(now + std::max(refusal.retry_after, *delay));
 }
 
 Action Flow::wait_until(MonotonicTime at) {

@@ -146,11 +146,16 @@ class Flow {
 
  private:
   enum class Phase : std::uint8_t { idle, waiting, sent, over };
+  struct Refusal {
+    Error error;
+    Duration retry_after{};  // as the node advises
+  };
 
   Action next(MonotonicTime now);
   Action send(NodeId node, MonotonicTime now);
   Action pause(MonotonicTime now);
-  Action retry(MonotonicTime now, Duration at_least);
+  void note_refusal(const FlowReply& reply);
+  Action retry(MonotonicTime now);
   Action wait_until(MonotonicTime at);
   Action wait_for_nodes(MonotonicTime now);
   Action on_success(const FlowReply& reply, MonotonicTime now);
@@ -176,7 +181,7 @@ class Flow {
   std::uint32_t rewindows_ = 0;
   std::uint32_t pauses_ = 0;
   breaker::Backoff backoff_;
-  Error refusal_;              // of a node that was asked in this pass; ok: none was
+  Refusal refusal_;            // of the last node that was asked in this pass; ok: none was
   std::vector<NodeId> tried_;  // in this pass
   std::vector<NodeId> candidates_;
   Error last_error_;  // of the last attempt, for the outcome at the deadline

@@ -325,6 +325,25 @@ TEST(Flow, RetriesAreFewAndFartherAndFartherApart) {
   EXPECT_NE(story.flow.result().detail.find("18 times"), std::string::npos);
 }
 
+TEST(Flow, WhatNeverTookEffectIsSubmittedWhereThatWasFoundOut) {
+  Story story(OperationType::put);
+  story.reply(ErrorCode::outcome_unknown);
+  ASSERT_TRUE(story.sends(2, AttemptKind::resolve));
+  story.resolved(Outcome::never);
+  EXPECT_TRUE(story.sends(2, AttemptKind::submit));
+}
+
+TEST(Flow, ANodesAdviceToWaitDoesNotHoldUpAskingOthers) {
+  Story story(OperationType::put);
+  for (const NodeId node : {1, 2, 3}) {
+    ASSERT_TRUE(story.sends(node, AttemptKind::submit));
+    story.act(story.flow.on_reply(
+        {.end = {ErrorCode::no_quorum, true, true}, .retry_after_ms = 500}, story.now));
+  }
+  ASSERT_EQ(story.last.kind, Kind::wait);
+  EXPECT_EQ(story.last.at, story.now + 500ms);
+}
+
 TEST(Flow, ARetryNeedsTheBudgetAndGoingElsewhereDoesNot) {
   Story story(OperationType::put);
   story.guide.retries_left = 1;
