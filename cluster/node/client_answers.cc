@@ -64,6 +64,7 @@ void answer_operation(OperationKind kind, bool wants_value, const OperationResul
   options.code = result.error;
   // By a bound behind the gate: too many writes of one key, or changes that are not durable yet.
   if (result.error == ErrorCode::overloaded) options.retry_after_ms = overloaded_retry_after_ms;
+  if (result.error == ErrorCode::no_quorum) options.retry_after_ms = no_quorum_retry_after_ms;
   (void)responder.answer(options, {head, {}});
 }
 

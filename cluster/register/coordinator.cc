@@ -142,7 +142,8 @@ void Coordinator::run_write(OperationHandle handle, Running& running, MonotonicT
   running.operation.note_round(home.round_seen);  // it may have waited while others went ahead
   if (running.stages.turn == MonotonicTime{}) running.stages.turn = now;
   const bool renew = home.state == HomeRange::State::held && now >= home.not_before &&
-                     home_keys_.raised(request.key.packed, home.promise);
+                     home_keys_.raised(request.key.packed, home.promise) &&
+                     is_majority_connected(home.replicas);
   const bool wanted = home.state == HomeRange::State::idle && may_acquire(home, now);
   if (renew || wanted) acquire(request.placement.range, home, now);
   switch (home.state) {
@@ -185,23 +186,6 @@ Step Coordinator::first_step_at_home(Operation& operation, const HomeRange& home
   return operation.begin_home_read(home.promise);
 }
 
-// Not by who is suspect: on an overloaded machine all are at times, and more rounds would not help.
-bool Coordinator::is_majority_connected(const ReplicaSet& replicas) const {
-  std::size_t connected = 0;
-  for (std::size_t i = 0; i < replicas.count && connected < replicas.majority(); ++i) {
-    const NodeId node = replicas.nodes[i];
-    connected += node == options_.self || environment_.is_connected(node) ? 1 : 0;
-  }
-  return connected >= replicas.majority();
-}
-
-// Messages in vain and lost connections together: either alone may pass.
-bool Coordinator::is_cut_off(const Running& running, MonotonicTime now) const {
-  return running.stages.rounds > 0 && running.operation.in_vain() &&
-         now - running.stages.begun >= options_.quorum_patience &&
-         !is_majority_connected(running.operation.request().placement.replicas);
-}
-
 void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
                           MonotonicTime now) {
   switch (step.kind) {
@@ -214,9 +198,10 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
     case Step::Kind::read:
     case Step::Kind::prepare:
     case Step::Kind::accept: {
-      if (is_cut_off(running, now)) return end(handle, running.operation.expire(), now);
+      const MonotonicTime cut_off = cut_off_at(running, now);
+      if (cut_off <= now) return end_cut_off(handle, running, now);
       ++running.step;
-      running.due = now + wait_of(running, step);
+      running.due = std::min(now + wait_of(running, step), cut_off);
       running.is_round = step.kind != Step::Kind::pause;
       running.spared.reset();
       running.stand_ins.reset();
@@ -236,10 +221,6 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
 }
 
 Duration Coordinator::wait_of(const Running& running, const Step& step) {
-  if (step.kind == Step::Kind::prepare && running.operation.in_vain() &&
-      !is_majority_connected(running.operation.request().placement.replicas)) {
-    return options_.quorum_patience;
-  }
   if (step.kind != Step::Kind::pause) {
     const int doublings = std::clamp(running.rounds_timed_out - 1, 0, 4);
     const bool has_value = step.kind == Step::Kind::accept;
@@ -421,6 +402,11 @@ void Coordinator::on_no_reply(NodeId from, const RequestId& id, MonotonicTime no
   if (replica < 0) return;
   advance(id.operation, running, running.operation.on_no_reply(static_cast<std::size_t>(replica)),
           now);
+  // The majority may have gone with this connection, while another message waits for one.
+  if (Running* const waiting = operations_.find(id.operation)) {
+    waiting->due = std::min(waiting->due, cut_off_at(*waiting, now));
+    watch(id.operation, *waiting);
+  }
   run_ready(now);
 }
 

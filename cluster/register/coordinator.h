@@ -16,6 +16,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "cluster/register/absences.h"
 #include "cluster/register/handle_table.h"
 #include "cluster/register/home.h"
 #include "cluster/register/messages.h"
@@ -82,8 +83,9 @@ struct CoordinatorOptions {
   Duration step_timeout = std::chrono::seconds(1);
   /// For stragglers behind a majority that does not agree; or three times what that has taken.
   Duration settle_time = std::chrono::milliseconds(20);
-  /// How long an operation of which nothing was proposed is tried while no majority answers or
-  /// is connected. Then it ends as no_quorum: its client may find a node that has one.
+  /// While no majority is connected: how old an operation may become, and how long after the loss
+  /// new ones are tried at all. Then they end as no_quorum, or as outcome_unknown if they have been
+  /// proposed: their clients may find a node that has a majority.
   Duration quorum_patience = std::chrono::milliseconds(500);
   /// A read, and a write of a home, asks a majority at first. The other replicas have it at once if
   /// that does not agree, or takes longer than usual, or than this; a write they have soon after in
@@ -249,8 +251,13 @@ class Coordinator final : private BallotSource {
   void run_ready(MonotonicTime now);
   void run_write(OperationHandle handle, Running& running, MonotonicTime now);
   Step first_step_at_home(Operation& operation, const HomeRange& home);
+  bool is_connected(NodeId node) const {
+    return node == options_.self || environment_.is_connected(node);
+  }
   bool is_majority_connected(const ReplicaSet& replicas) const;
-  bool is_cut_off(const Running& running, MonotonicTime now) const;
+  /// When the operation is given up unless a majority is connected by then; `never` while one is.
+  MonotonicTime cut_off_at(const Running& running, MonotonicTime now);
+  void end_cut_off(OperationHandle handle, const Running& running, MonotonicTime now);
   void execute(OperationHandle handle, Running& running, Step&& step, MonotonicTime now);
   /// Who sends the value along: this node's own replica unless it is late, else the first that
   /// seems to be up.
@@ -313,6 +320,7 @@ class Coordinator final : private BallotSource {
   Patience read_patience_;
   Patience write_patience_;
   Latecomers latecomers_;
+  Absences absences_;  // kept only from when a majority is missed
   // Patience has ended with this node's own replica, and it has not answered anything since. It
   // gets all writes at once, so it shows by itself when its disk is back.
   bool own_is_late_ = false;

@@ -51,6 +51,19 @@ TEST_F(CoordinatorHome, AWriteIsNotProposedToAMinorityAlone) {
   EXPECT_EQ(cluster_.error(write(1)), ErrorCode::ok);
 }
 
+// Found by the profile failover-isolate: its own PREPAREs in vain had raised the key, and the next
+// write waited for a new promise that nobody could give.
+TEST_F(CoordinatorHome, AHomeThatIsCutOffDoesNotTryToRenewItsPromise) {
+  write(1);
+  for (const NodeId id : {2, 3}) cluster_.set_reachable(id, false);
+  for (const std::uint64_t id : {1, 2}) {
+    const OperationHandle cut_off = cluster_.start(1, ScriptedCluster::put(id, "1"));
+    if (id == 1) cluster_.wait_out_step();
+    ASSERT_TRUE(cluster_.finished(cut_off));
+    EXPECT_EQ(cluster_.error(cut_off), ErrorCode::no_quorum);
+  }
+}
+
 // ---- taking it --------------------------------------------------------------------------------
 
 TEST_F(CoordinatorHome, TheFirstWriteTakesThePromiseAndLaterOnesAreOneRound) {

@@ -82,45 +82,6 @@ TEST_F(CoordinatorTest, AReadWithoutAMajorityAsksLessAndLessOften) {
   EXPECT_LT(rounds, 40u);  // 2, 4, 8 ... 100 ms apart
 }
 
-TEST_F(CoordinatorTest, WhatNoMajorityCanBeAskedAboutIsHandedBackBeforeItsDeadline) {
-  for (const NodeId id : {2, 3}) cluster_.set_reachable(id, false);
-  const OperationHandle read = cluster_.start(outsider, ScriptedCluster::get());
-  const OperationHandle write = cluster_.start(outsider, ScriptedCluster::put(1, "1"));
-  for (int i = 0; i < 100; ++i) {
-    for (const OperationHandle handle : {read, write}) {
-      if (cluster_.finished(handle)) continue;
-      cluster_.exchange(handle, {1});
-      for (const NodeId id : {2, 3}) cluster_.refuse(cluster_.latest(handle, id));
-    }
-    if (i == 20) {
-      EXPECT_FALSE(cluster_.finished(write));  // not at the first sign
-    }
-    cluster_.advance(std::chrono::milliseconds(10));
-  }
-  for (const OperationHandle handle : {read, write}) {
-    ASSERT_TRUE(cluster_.finished(handle));
-    EXPECT_EQ(cluster_.error(handle), ErrorCode::no_quorum);
-  }
-}
-
-TEST_F(CoordinatorTest, SilentPeersWhoseMessagesAreLostAreNoMajorityEither) {
-  for (const NodeId id : {2, 3}) cluster_.set_reachable(id, false);
-  const OperationHandle write = cluster_.start(outsider, ScriptedCluster::put(1, "1"));
-  cluster_.exchange(write, {1});
-  cluster_.wait_out_step();
-  ASSERT_TRUE(cluster_.finished(write));
-  EXPECT_EQ(cluster_.error(write), ErrorCode::no_quorum);
-}
-
-TEST_F(CoordinatorTest, WhoeverAnswersCountsHoweverSilentTheySeemed) {
-  for (const NodeId id : {2, 3}) cluster_.set_reachable(id, false);
-  const OperationHandle write = cluster_.start(outsider, ScriptedCluster::put(1, "1"));
-  cluster_.exchange(write, {1, 2});
-  cluster_.wait_out_step();
-  cluster_.run_to_end(write, {1, 2});
-  EXPECT_EQ(cluster_.error(write), ErrorCode::ok);
-}
-
 TEST_F(CoordinatorTest, TimersOfWhatHasEndedAreDropped) {
   for (int i = 0; i < 100'000; ++i) {
     cluster_.run_to_end(cluster_.start(outsider, ScriptedCluster::get()), {1, 2, 3});

@@ -248,7 +248,8 @@ OperationResult Operation::expire() const {
     const bool hopes = attempted() && bugs_.has(PlantedBug::doubt_is_success);
     result.error = hopes ? ErrorCode::ok : ErrorCode::outcome_unknown;
   } else {
-    result.error = in_vain() ? ErrorCode::no_quorum : ErrorCode::deadline_exceeded;
+    const bool in_vain = asked_ && !quorum_seen_;
+    result.error = in_vain ? ErrorCode::no_quorum : ErrorCode::deadline_exceeded;
   }
   return result;
 }

@@ -130,8 +130,6 @@ class Operation {
   const OperationRequest& request() const noexcept { return request_; }
   /// True once an ACCEPT that carries this operation's id was sent.
   bool attempted() const noexcept { return first_.has_value(); }
-  /// True while nothing was proposed and no majority has ever answered.
-  bool in_vain() const noexcept { return asked_ && !quorum_seen_ && !attempted(); }
   /// True if this operation prepared the key above its home's interval.
   bool prepared() const noexcept { return prepared_; }
   std::uint64_t round_seen() const noexcept { return round_seen_; }
