@@ -31,9 +31,9 @@ constexpr const char* footer = R"(Examples:
 --stack full runs whole nodes and the client library over simulated connections and disks.
 Profiles: calm, hostile, contention and wide (five to nine nodes); of the messages also expiry,
 repair, purge, memory, home and busy; of the full stack also listing, shards, single (one node),
-failover-kill, failover-vanish, failover-freeze, failover-drain and failover-cut. A run is replayed
-exactly by its stack, seed and profile: same events, same hash. The history of a run that violates
-something is left in the working directory; grey-lincheck draws it.
+failover-kill, failover-vanish, failover-freeze, failover-drain, failover-cut and failover-isolate.
+A run is replayed exactly by its stack, seed and profile: same events, same hash. The history of a run
+that violates something is left in the working directory; grey-lincheck draws it.
 --without leaves out some of: crash, sync-crash, pause, partition, disk, stall, loss, duplicate,
 delay, clock, ttl, async, level, repair, purge, home.
 Exit status: 0 all is well, 1 wrong use, 10 a violation was found.)";

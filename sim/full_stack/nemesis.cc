@@ -103,6 +103,9 @@ void Nemesis::strike_once() {
     case FullProfile::SingleFault::cut:
       cut_off(node, 1, away);
       break;
+    case FullProfile::SingleFault::isolate:
+      cut_off(node, 0, away);
+      break;
   }
 }
 

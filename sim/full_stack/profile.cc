@@ -64,7 +64,7 @@ using SingleFault = FullProfile::SingleFault;
 constexpr std::pair<std::string_view, SingleFault> single_faults[] = {
     {"failover-kill", SingleFault::kill},     {"failover-vanish", SingleFault::vanish},
     {"failover-freeze", SingleFault::freeze}, {"failover-drain", SingleFault::drain},
-    {"failover-cut", SingleFault::cut},
+    {"failover-cut", SingleFault::cut},       {"failover-isolate", SingleFault::isolate},
 };
 
 void one_node_goes(FullProfile& p, SingleFault fault, Random& random) {

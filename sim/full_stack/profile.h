@@ -46,7 +46,8 @@ struct FullProfile {
     vanish,  // the machine: nobody is told
     freeze,  // the process; its kernel goes on answering
     drain,   // stopped in good order
-    cut      // from everyone, both ways
+    cut,     // from everyone, both ways
+    isolate  // from the other nodes; clients reach it
   };
   SingleFault single_fault = SingleFault::none;
 
@@ -55,8 +56,8 @@ struct FullProfile {
   /// "listing": everything, many keys, and listings of them all; "shards": the same, of nodes with
   /// several shards, another number after every start;
   /// "single": everything but lost disks, one node that has the only replica of each key;
-  /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut": the single faults above; in most of
-  /// these runs every key is written once. Empty for an unknown kind.
+  /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut", "-isolate": the single faults above;
+  /// in most of these runs every key is written once. Empty for an unknown kind.
   static std::optional<FullProfile> draw(std::string_view kind, Random& random);
 };
 
