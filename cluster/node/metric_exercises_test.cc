@@ -365,6 +365,18 @@ void a_peer_keeps_failing(Watcher& watcher) {
   }
 }
 
+void a_majority_is_slow(Watcher& watcher) {
+  NodeWorld w(6);
+  start(w, watcher);
+  for (const NodeId id : {2, 3}) {
+    storage::MemoryDiskOptions& disk = w.process(id).disk().options();
+    disk.sync_latency_min = disk.sync_latency_max = 1500ms;
+  }
+  const auto client = w.client_of(1);
+  w.put(*client, "key", nullptr);
+  watcher.run(w, 6s);
+}
+
 /// The first node with the smallest budget that there is.
 void make_small(NodeWorld& w) {
   NodeConfig small = testing::simulated_config(1, w.topology);
@@ -463,9 +475,9 @@ TEST(MetricExercises, EveryRowMoves) {
   Watcher watcher;
   for (const auto& scenario :
        {clients_at_work, nodes_come_and_go, an_outcome_stays_unknown, too_many_clients, disks_fail,
-        a_peer_keeps_failing, the_queues_are_full, more_than_fits, a_disk_stands_still,
-        clients_are_particular, clients_list, shards_share_a_node, replicas_differ,
-        keys_are_removed, everything_is_scrubbed, ranges_get_busy}) {
+        a_peer_keeps_failing, a_majority_is_slow, the_queues_are_full, more_than_fits,
+        a_disk_stands_still, clients_are_particular, clients_list, shards_share_a_node,
+        replicas_differ, keys_are_removed, everything_is_scrubbed, ranges_get_busy}) {
     scenario(watcher);
     watcher.forget();
   }

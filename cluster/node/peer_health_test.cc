@@ -109,5 +109,22 @@ TEST(PeerHealth, ASuspectIsNotPreferredAndCountsAsEver) {
   EXPECT_EQ(list.code, ErrorCode::ok);
 }
 
+TEST(PeerHealth, ANodeThatIsKnownToBeAloneSaysSoAtOnceAndWhenToComeBack) {
+  NodeWorld w;
+  ASSERT_TRUE(w.start());
+  const auto client = w.client_of(1);
+  for (const NodeId id : {2, 3}) w.process(id).kill();
+  w.world.run_for(1s);
+  Ended first, second;
+  w.get(*client, "key", &first);
+  ASSERT_TRUE(w.run_until_ended());
+  EXPECT_EQ(first.code, ErrorCode::no_quorum);
+
+  w.put(*client, "other", &second);
+  ASSERT_TRUE(w.run_until_ended(20ms));
+  EXPECT_EQ(second.code, ErrorCode::no_quorum);
+  EXPECT_EQ(second.retry_after_ms, 500u);
+}
+
 }  // namespace
 }  // namespace grey::cluster
