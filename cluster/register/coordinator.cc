@@ -359,7 +359,7 @@ void Coordinator::take_answer(OperationHandle handle, Running& running, std::siz
     refused.error = ErrorCode::overloaded;
     return end(handle, std::move(refused), now);
   }
-  Step step = running.operation.on_reply(replica, reply);
+  Step step = running.resume().on_reply(replica, reply);
   count_reply_values(running, running.operation.reply_value_bytes());
   if (running.stand_ins.test(replica) && reply.error == ErrorCode::ok) {
     latecomers_.forget(running.operation.request().placement.replicas.nodes[replica]);
@@ -400,7 +400,7 @@ void Coordinator::on_no_reply(NodeId from, const RequestId& id, MonotonicTime no
   Running& running = *found;
   const int replica = running.operation.request().placement.replicas.index_of(from);
   if (replica < 0) return;
-  advance(id.operation, running, running.operation.on_no_reply(static_cast<std::size_t>(replica)),
+  advance(id.operation, running, running.resume().on_no_reply(static_cast<std::size_t>(replica)),
           now);
   // The majority may have gone with this connection, while another message waits for one.
   if (Running* const waiting = operations_.find(id.operation)) {

@@ -214,6 +214,13 @@ class Coordinator final : private BallotSource {
           home(home_of_key),
           deadline(ends) {}
     ByteView name() const noexcept { return operation.request().key.packed; }
+    /// The operation, for what may make it prepare. A promise may have been taken since it last
+    /// ran, and it must not prepare in that one's interval: the home takes all ballots there for
+    /// those of its own writes, one after the other (rule 9), which reads and resolves are not.
+    Operation& resume() noexcept {
+      operation.note_round(home.promise_round);
+      return operation;
+    }
 
     Operation operation;
     HomeRange& home;  // of its key; ranges stay where they are

@@ -64,6 +64,59 @@ TEST_F(CoordinatorHome, AHomeThatIsCutOffDoesNotTryToRenewItsPromise) {
   }
 }
 
+// Found by the simulator (full stack, listing, seed 3600428): a get finished a pending write at a
+// ballot just above the promise that its node had taken meanwhile. The home's next CAS, at the next
+// ballot, had read before that and overwrote it.
+class ReadBesideAPromise : public CoordinatorHome {
+ protected:
+  /// Node 1 asks for a promise of round 2, of which `read` hears nothing.
+  Ballot take_promise() {
+    cluster_.coordinator(1).note_range_round(ScriptedCluster::range_token, 1);
+    cluster_.start(1, ScriptedCluster::on_key(ScriptedCluster::put(2, "2"), "other"));
+    return std::get<PrepareRangeRequest>(cluster_.latest_for_range(1, 1).request.body).ballot;
+  }
+  /// A get at node 1 in its second round; it has found a write of round 1 on one replica.
+  OperationHandle read_again() {
+    const OperationHandle pending = cluster_.start(outsider, ScriptedCluster::put(1, "1"));
+    cluster_.exchange(pending, {1, 2});
+    cluster_.exchange(pending, {1});
+    const OperationHandle read = cluster_.start(1, ScriptedCluster::get());
+    cluster_.exchange(read, {1, 2});
+    cluster_.wait_out_pause();
+    return read;
+  }
+  void expect_prepares_above(OperationHandle read, const Ballot& promise) {
+    const ScriptedCluster::Message sent = cluster_.latest(read, 1);
+    ASSERT_TRUE(sent.is<PrepareRequest>());
+    EXPECT_GT(std::get<PrepareRequest>(sent.request.body).ballot.round, promise.round);
+  }
+};
+
+TEST_F(ReadBesideAPromise, PreparesAboveItAfterAnAnswer) {
+  const OperationHandle read = read_again();
+  cluster_.exchange(read, {1});
+  cluster_.refuse(cluster_.latest(read, 3));
+  const Ballot promise = take_promise();
+  cluster_.exchange(read, {2});
+  expect_prepares_above(read, promise);
+}
+
+TEST_F(ReadBesideAPromise, PreparesAboveItAfterALostMessage) {
+  const OperationHandle read = read_again();
+  cluster_.exchange(read, {1, 2});
+  const Ballot promise = take_promise();
+  cluster_.refuse(cluster_.latest(read, 3));
+  expect_prepares_above(read, promise);
+}
+
+TEST_F(ReadBesideAPromise, PreparesAboveItAfterATimeOut) {
+  const OperationHandle read = read_again();
+  cluster_.exchange(read, {1, 2});
+  const Ballot promise = take_promise();
+  cluster_.wait_out_pause();
+  expect_prepares_above(read, promise);
+}
+
 // ---- taking it --------------------------------------------------------------------------------
 
 TEST_F(CoordinatorHome, TheFirstWriteTakesThePromiseAndLaterOnesAreOneRound) {

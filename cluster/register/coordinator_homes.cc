@@ -36,7 +36,8 @@ void Coordinator::acquire(RangeToken token, HomeRange& home, MonotonicTime now) 
   home.settled.fill(false);
   home.is_refused = false;
   home.key_round = 0;
-  home.promise = mint(++home.round_seen);
+  home.promise_round = ++home.round_seen;
+  home.promise = mint(home.promise_round);
   home.due = now + options_.acquire_timeout;
   set_timer({home.due, token, true});
   const ReplicaRequest message{options_.epoch, token, {}, PrepareRangeRequest{home.promise}};

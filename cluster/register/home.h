@@ -21,7 +21,8 @@ namespace grey::cluster {
 struct HomeRange {
   enum class State : std::uint8_t { idle, acquiring, held };
   State state = State::idle;
-  Ballot promise;  // being acquired, or held by a majority
+  Ballot promise;                   // being acquired, or held by a majority
+  std::uint64_t promise_round = 0;  // of the latest one that was asked for here, held or not
   ReplicaSet replicas;
   std::array<bool, ReplicaSet::capacity> granted{};
   std::array<bool, ReplicaSet::capacity> settled{};

@@ -63,6 +63,13 @@ INSTANTIATE_TEST_SUITE_P(All, FullStackSeeds, testing::ValuesIn(blocks()),
                            return name;
                          });
 
+// A get prepared inside its home's interval; ReadBesideAPromise.* has the steps written out.
+TEST(FullStack, TheSeedThatOnceLostAChosenWrite) {
+  const auto run = run_full_stack({.seed = 3600428, .profile = "listing"});
+  ASSERT_TRUE(run.has_value());
+  EXPECT_EQ(run->violation, "");
+}
+
 TEST(FullStack, TheSameSeedIsTheSameRun) {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     const FullRunOptions options{.seed = seed, .profile = "hostile"};
