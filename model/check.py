@@ -4,7 +4,7 @@
     model/check.py                 every check that the tests run, with states and depth
     model/check.py --large         those with larger bounds, which take minutes and gigabytes
     model/check.py purge …         these checks only
-    model/check.py --story NAME    the shortest counterexample of a check, as a story
+    model/check.py --story NAME    a short counterexample of a check, as a story
 
 A check is a line of model/checks.txt. One that `holds` must be searched to the end without an error;
 one that `fails` has a rule broken, and must end in an error. Exit status 1 if a check came out
@@ -105,14 +105,16 @@ def report(checks, memory_mib):
 
 
 def tell(check, memory_mib):
-    """Breadth first, so that the story is as short as it can be."""
+    """After each error the search goes on less deep (-I), so that the story is short. Breadth first
+    would find the shortest, but Spin cannot do that with hidden variables."""
     with tempfile.TemporaryDirectory() as folder:
-        build(check, folder, [f"-DMEMLIM={memory_mib}", "-DBFS"])
-        found = Search(run(["./pan", "-E", "-w22"], folder)[1])
+        build(check, folder, [f"-DMEMLIM={memory_mib}", "-DREACH"])
+        found = Search(run(["./pan", "-E", "-I", f"-m{DEPTH_MAX}", "-w22"], folder)[1])
         if not found.errors:
             print(f"{check.name} {found.verdict()}: there is nothing to tell")
             return 0 if found.finished else 1
-        story = run(["spin", "-t", "-T", *check.defines(), str(FOLDER / f"{check.model}.pml")], folder)[1]
+        story = run(["spin", "-k", f"{check.model}.pml.trail", "-T", *check.defines(),
+                     str(FOLDER / f"{check.model}.pml")], folder)[1]
         for line in story.splitlines():
             if line.startswith("spin:"):
                 break
@@ -124,7 +126,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("names", nargs="*", metavar="NAME")
     parser.add_argument("--large", action="store_true", help="the checks with larger bounds")
-    parser.add_argument("--story", action="store_true", help="tell the shortest counterexample")
+    parser.add_argument("--story", action="store_true", help="tell a short counterexample")
     parser.add_argument("--memory", type=int, default=6_000, metavar="MIB",
                         help="what a search may take")
     options = parser.parse_args()
