@@ -192,6 +192,10 @@ constexpr NodeMetric table[] = {
     {{"grey_wider_writes_total", counter, "",
       "Writes of a home whose first majority took longer than usual"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().wider_writes)); }},
+    {{"grey_shared_writes_total", counter, "",
+      "Writes that waited for their key and needed no round of their own: overtaken, or a failed "
+      "CAS"},
+     [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().shared_writes)); }},
     {{"grey_outcomes_unknown_total", counter, "", "Operations whose outcome stayed unknown"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().unknown)); }},
     {{"grey_expiry_writes_total", counter, "",

@@ -160,6 +160,7 @@ protocol::NodeStatus Node::status(bool with_ranges) const {
                   {"read_rounds", coordinator.read_rounds},
                   {"wider_reads", coordinator.wider_reads},
                   {"wider_writes", coordinator.wider_writes},
+                  {"shared_writes", coordinator.shared_writes},
                   {"outcomes_unknown", coordinator.unknown},
                   {"home_ranges", store_.coordinator().homes_held()},
                   {"range_promises", coordinator.range_promises},

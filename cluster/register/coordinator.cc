@@ -7,10 +7,6 @@
 
 namespace grey::cluster {
 
-static bool is_write(OperationKind kind) {
-  return kind == OperationKind::put || kind == OperationKind::remove || kind == OperationKind::cas;
-}
-
 static RoundKind round_kind_of(Step::Kind kind) {
   return kind == Step::Kind::prepare  ? RoundKind::prepare
          : kind == Step::Kind::accept ? RoundKind::accept
@@ -100,46 +96,39 @@ void Coordinator::start(OperationHandle handle, OperationRequest request, Monoto
     end(handle, std::move(refused), now);
   } else if (kind == OperationKind::get) {
     execute(handle, running, running.operation.begin_read(), now);
-  } else if (kind == OperationKind::resolve) {
-    execute(handle, running, running.operation.begin_prepare(), now);
-  } else {
-    running.in_home_keys = home_keys_.hash_of(running.name());
-    running.in_writers = writers_.hash_of(running.name());
-    // Rule 9: one write of a key at a time.
-    if (options_.bugs.has(PlantedBug::home_writes_side_by_side)) {
-      ready_.push_back(handle);
-      return run_ready(now);
-    }
-    Running* const writer = writers_.find(running.name(), running.in_writers);
-    if (writer == nullptr) {
-      writers_.insert(running, running.in_writers);
-      running.serialised = true;
-      ready_.push_back(handle);
-    } else if (writer->waiting.size() < options_.queue_per_key_max) {
-      writer->waiting.push_back(handle);
-      watch(handle, running);
-      ++waiting_for_turn_;
-    } else {
-      OperationResult refused;
-      refused.error = ErrorCode::overloaded;
-      end(handle, std::move(refused), now);
-    }
+  } else if ((is_write(kind) && options_.bugs.has(PlantedBug::home_writes_side_by_side)) ||
+             ask_for_turn(handle, running, now)) {
+    ready_.push_back(handle);
   }
   run_ready(now);
 }
 
 void Coordinator::run_ready(MonotonicTime now) {
   while (!ready_.empty()) {
-    const OperationHandle handle = ready_.front();
+    OperationHandle handle = ready_.front();
     ready_.pop_front();
-    if (Running* const running = operations_.find(handle)) run_write(handle, *running, now);
+    Running* running = operations_.find(handle);
+    if (running == nullptr) continue;
+    if (running->line != nullptr) {
+      running->line->started_before_turn = counters_.started;
+      handle = overtake(handle, *running);
+      running = &operations_.at(handle);
+    }
+    Operation& operation = running->operation;
+    operation.note_round(running->home.round_seen);  // it may have waited while others went ahead
+    if (operation.request().kind == OperationKind::get) {
+      execute(handle, *running, operation.begin_read(), now);
+    } else if (operation.request().kind == OperationKind::resolve) {
+      execute(handle, *running, operation.begin_prepare(), now);
+    } else {
+      run_write(handle, *running, now);
+    }
   }
 }
 
 void Coordinator::run_write(OperationHandle handle, Running& running, MonotonicTime now) {
   const OperationRequest& request = running.operation.request();
   HomeRange& home = running.home;
-  running.operation.note_round(home.round_seen);  // it may have waited while others went ahead
   if (running.stages.turn == MonotonicTime{}) running.stages.turn = now;
   const bool renew = home.state == HomeRange::State::held && now >= home.not_before &&
                      home_keys_.raised(request.key.packed, home.promise) &&
@@ -194,6 +183,19 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
     case Step::Kind::wait:
       if (step.hurry) wait_shortly(running, now);
       break;
+    case Step::Kind::turn:
+      ++running.step;
+      running.due = never;
+      running.is_round = false;
+      running.spared.reset();
+      count_reply_values(running, 0);
+      if (!ask_for_turn(handle, running, now)) return;
+      // What it has seen half way at a home was most likely a write of that, and is over by now.
+      return execute(handle, running,
+                     running.home.state == HomeRange::State::held
+                         ? running.operation.begin_read()
+                         : running.operation.begin_prepare(),
+                     now);
     case Step::Kind::pause:
     case Step::Kind::read:
     case Step::Kind::prepare:
@@ -232,8 +234,11 @@ Duration Coordinator::wait_of(const Running& running, const Step& step) {
     const std::uint32_t doublings = std::min(std::max(step.tries, 1u) - 1, 8u);
     return std::min(options_.read_retry_delay * (1 << doublings), options_.read_retry_delay_max);
   }
-  // Contenders draw lots.
-  return random_.between(options_.read_retry_delay, options_.contention_delay_max);
+  // Contenders draw lots, as in Ethernet's truncated binary exponential backoff.
+  const std::uint32_t doublings = std::clamp(step.tries, 2u, 16u) - 2;
+  const Duration most =
+      std::min(options_.contention_delay * (1 << doublings), options_.step_timeout);
+  return random_.between(options_.read_retry_delay, std::max(most, options_.contention_delay));
 }
 
 std::size_t Coordinator::nearest_of(const Placement& placement) const {
@@ -312,15 +317,15 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
   if (const Running* const third = operations_.find(handle + 3)) {
     prefetch(third->home);
     third->operation.request().value.fetch_owners();
-    if (third->serialised) {
+    if (third->operation.has_turn()) {
       home_keys_.fetch_place(third->in_home_keys);
-      writers_.fetch_place(third->in_writers);
+      turns_.fetch_place(third->in_turns);
     }
   }
   const Running* const second = operations_.find(handle + 2);
-  if (second != nullptr && second->serialised) home_keys_.fetch(second->in_home_keys);
+  if (second != nullptr && second->operation.has_turn()) home_keys_.fetch(second->in_home_keys);
   const Running* const next = operations_.find(handle + 1);
-  if (next != nullptr && next->serialised) home_keys_.fetch_value(next->in_home_keys);
+  if (next != nullptr && next->operation.has_turn()) home_keys_.fetch_value(next->in_home_keys);
 }
 
 void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply,
@@ -359,7 +364,7 @@ void Coordinator::take_answer(OperationHandle handle, Running& running, std::siz
     refused.error = ErrorCode::overloaded;
     return end(handle, std::move(refused), now);
   }
-  Step step = running.resume().on_reply(replica, reply);
+  Step step = running.operation.on_reply(replica, reply);
   count_reply_values(running, running.operation.reply_value_bytes());
   if (running.stand_ins.test(replica) && reply.error == ErrorCode::ok) {
     latecomers_.forget(running.operation.request().placement.replicas.nodes[replica]);
@@ -400,7 +405,7 @@ void Coordinator::on_no_reply(NodeId from, const RequestId& id, MonotonicTime no
   Running& running = *found;
   const int replica = running.operation.request().placement.replicas.index_of(from);
   if (replica < 0) return;
-  advance(id.operation, running, running.resume().on_no_reply(static_cast<std::size_t>(replica)),
+  advance(id.operation, running, running.operation.on_no_reply(static_cast<std::size_t>(replica)),
           now);
   // The majority may have gone with this connection, while another message waits for one.
   if (Running* const waiting = operations_.find(id.operation)) {
@@ -465,13 +470,7 @@ void Coordinator::end(OperationHandle handle, OperationResult result, MonotonicT
     write_patience_.note(running.stages.last.sent, now);
   }
   after_write(running, result);
-  if (is_write(request.kind)) {
-    if (running.serialised) {
-      release_key(running);
-    } else if (Running* const writer = writers_.find(running.name())) {
-      waiting_for_turn_ -= std::erase(writer->waiting, handle);
-    }
-  }
+  leave_turns(handle, running, result, now);
   result.home_ballot = home_ballot_of(home);
   note_lagging(running, result);
   count(request, result);
@@ -521,25 +520,13 @@ void Coordinator::after_write(const Running& running, const OperationResult& res
   }
 }
 
-void Coordinator::release_key(Running& ended) {
-  writers_.erase(ended, ended.in_writers);
-  if (ended.waiting.empty()) return;
-  const OperationHandle next = ended.waiting.front();
-  ended.waiting.pop_front();
-  --waiting_for_turn_;
-  Running& writer = operations_.at(next);
-  writer.waiting = std::move(ended.waiting);
-  writer.serialised = true;
-  writers_.insert(writer, writer.in_writers);
-  ready_.push_back(next);
-}
-
 void Coordinator::check_invariants() const {
   std::size_t reply_value_bytes = 0;
   std::size_t operation_bytes = 0;
   std::size_t answered_early = 0;
-  std::size_t writers = 0;
+  std::size_t turns = 0;
   std::size_t waiting = 0;
+  std::size_t in_lines = 0;
   operations_.for_each([&](OperationHandle, const Running& running) {
     running.operation.check_invariants();
     GREY_CHECK(running.timer_at <= std::min(running.due, running.deadline));
@@ -549,16 +536,22 @@ void Coordinator::check_invariants() const {
     operation_bytes += bytes_of(running.operation.request());
     answered_early += running.answered ? 1 : 0;
     // An answered write has been proposed, and keeps its key's turn.
-    GREY_CHECK(!running.answered || (running.serialised && running.operation.attempted()));
-    GREY_CHECK(running.serialised == (writers_.find(running.name()) == &running));
-    GREY_CHECK(running.serialised || running.waiting.empty());
-    writers += running.serialised ? 1 : 0;
-    waiting += running.waiting.size();
+    const bool has_turn = running.operation.has_turn();
+    GREY_CHECK(!running.answered || (has_turn && running.operation.attempted()));
+    GREY_CHECK(has_turn == (turns_.find(running.name()) == &running));
+    GREY_CHECK(has_turn || running.line == nullptr);
+    // One proposer of a key, and nobody waits for a turn that is free.
+    const bool proposes = running.operation.prepared() || running.operation.attempted();
+    GREY_CHECK(has_turn || !proposes || options_.bugs.has(PlantedBug::home_writes_side_by_side));
+    GREY_CHECK(!running.is_in_line || (!has_turn && turns_.find(running.name()) != nullptr));
+    turns += has_turn ? 1 : 0;
+    waiting += running.is_in_line ? 1 : 0;
+    in_lines += running.line != nullptr ? running.line->size() : 0;
   });
   GREY_CHECK(reply_value_bytes == reply_value_bytes_);
   GREY_CHECK(operation_bytes == operation_bytes_);
-  GREY_CHECK(writers == writers_.size());
-  GREY_CHECK(waiting == waiting_for_turn_);
+  GREY_CHECK(turns == turns_.size());
+  GREY_CHECK(waiting == waiting_for_turn_ && waiting == in_lines);
   GREY_CHECK(answered_early == answered_early_);
   for (const auto& [token, home] : ranges_) {
     const bool named = home.promise.epoch != 0;

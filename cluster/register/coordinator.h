@@ -1,5 +1,5 @@
 // The coordinator: runs operations on any key of the cluster, holds the home promises of ranges,
-// and serialises its writes per key. Pure: messages, answers and times go through its environment;
+// and lets them take turns per key. Pure: messages, answers and times go through its environment;
 // the node and the simulator drive the same object.
 //
 // Thread-safety: none; one thread drives it. Environment methods must not call back into it.
@@ -19,6 +19,7 @@
 #include "cluster/register/absences.h"
 #include "cluster/register/handle_table.h"
 #include "cluster/register/home.h"
+#include "cluster/register/line.h"
 #include "cluster/register/messages.h"
 #include "cluster/register/name_table.h"
 #include "cluster/register/operation.h"
@@ -26,9 +27,6 @@
 #include "cluster/register/range_map.h"
 
 namespace grey::cluster {
-
-/// Names an operation at its coordinator; chosen by whoever starts it, never 0. Best counted up.
-using OperationHandle = std::uint64_t;
 
 /// Names a message, so that its answer finds its step; answers of earlier steps are dropped.
 struct RequestId {
@@ -93,7 +91,9 @@ struct CoordinatorOptions {
   Duration patience_max = std::chrono::milliseconds(50);
   Duration read_retry_delay = std::chrono::milliseconds(2);  // doubles without a majority
   Duration read_retry_delay_max = std::chrono::milliseconds(100);
-  Duration contention_delay_max = std::chrono::milliseconds(40);
+  /// After a lost round the pause is drawn from up to this; twice as much from the third loss on,
+  /// and so forth up to `step_timeout`: it has to outlast the winner's rounds, however slow.
+  Duration contention_delay = std::chrono::milliseconds(40);
   Duration acquire_timeout = std::chrono::milliseconds(400);
   Duration repromise_interval = std::chrono::seconds(1);
   Duration lost_promise_delay_max = std::chrono::milliseconds(200);
@@ -121,7 +121,8 @@ struct CoordinatorOptions {
 struct CoordinatorCounters {
   std::uint64_t started = 0;
   std::uint64_t finished = 0;
-  std::uint64_t fast_writes = 0;  // applied in one round
+  std::uint64_t fast_writes = 0;    // applied in one round
+  std::uint64_t shared_writes = 0;  // answered by a round of another write of their key
   std::uint64_t prepares = 0;
   std::uint64_t read_rounds = 0;
   std::uint64_t wider_reads = 0;     // that asked more than a majority in the end
@@ -167,7 +168,7 @@ class Coordinator final : private BallotSource {
   }
   /// Where to find out whether a write of the key has to wait for another one.
   [[gnu::always_inline]] void fetch_turn(ByteView key) const noexcept {
-    writers_.fetch_place(writers_.hash_of(key));
+    turns_.fetch_place(turns_.hash_of(key));
   }
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   /// No answer will come (the connection is gone, the deadline of the call has passed).
@@ -193,7 +194,7 @@ class Coordinator final : private BallotSource {
   std::size_t in_flight() const noexcept { return operations_.size(); }
   std::size_t reply_value_bytes() const noexcept { return reply_value_bytes_; }
   std::size_t operation_bytes() const noexcept { return operation_bytes_; }
-  /// Of those: writes that wait until an earlier one of their key is over.
+  /// Of those: operations that wait until another one of their key is over.
   std::size_t waiting_for_turn() const noexcept { return waiting_for_turn_; }
   /// Of those, async writes that have been answered.
   std::size_t answered_early() const noexcept { return answered_early_; }
@@ -214,13 +215,6 @@ class Coordinator final : private BallotSource {
           home(home_of_key),
           deadline(ends) {}
     ByteView name() const noexcept { return operation.request().key.packed; }
-    /// The operation, for what may make it prepare. A promise may have been taken since it last
-    /// ran, and it must not prepare in that one's interval: the home takes all ballots there for
-    /// those of its own writes, one after the other (rule 9), which reads and resolves are not.
-    Operation& resume() noexcept {
-      operation.note_round(home.promise_round);
-      return operation;
-    }
 
     Operation operation;
     HomeRange& home;  // of its key; ranges stay where they are
@@ -231,9 +225,11 @@ class Coordinator final : private BallotSource {
     std::uint8_t rounds_timed_out = 0;
     std::uint8_t nearest = 0;  // of the current round
     std::uint32_t step = 0;
-    NameHash in_home_keys = {}, in_writers = {};  // of a write's key
-    bool serialised = false;                      // holds its key
-    std::list<OperationHandle> waiting;           // for the key, if this holds it; mostly none
+    NameHash in_home_keys = {}, in_turns = {};  // of its key, once it has asked for the turn
+    bool is_in_line = false;
+    std::uint8_t overtaken_in_vain = 0;
+    std::uint64_t number = 0;    // of a write in a line: it was the so-manyth that was started here
+    std::unique_ptr<Line> line;  // behind it, if it has the turn; mostly none
     std::size_t reply_value_bytes = 0;
     std::size_t request_bytes = 0;
     OperationStages stages = {};
@@ -253,6 +249,7 @@ class Coordinator final : private BallotSource {
 
   Ballot mint(std::uint64_t round) override;
   std::uint64_t epoch() const override { return options_.epoch; }
+  std::uint64_t promise_round(RangeToken range) const override;
   std::uint64_t unix_time_ms() const override { return environment_.unix_time_ms(); }
 
   void run_ready(MonotonicTime now);
@@ -291,11 +288,23 @@ class Coordinator final : private BallotSource {
   bool window_is_near(const OperationRequest& request, std::uint64_t round_seen);
   void note_lagging(const Running& running, const OperationResult& result);
   void after_write(const Running& running, const OperationResult& result);
-  void release_key(Running& ended);
   Duration wait_of(const Running& running, const Step& step);
   bool has_room_for(const OperationRequest& request) const noexcept;
   bool has_room_for(const Running& running, const ReplicaReply& reply) const noexcept;
   void count_reply_values(Running& running, std::size_t bytes);
+
+  bool ask_for_turn(OperationHandle handle, Running& running, MonotonicTime now);
+  void wait_in_line(OperationHandle handle, Running& running, Running& ahead, MonotonicTime now);
+  Running& take_from_line(std::list<OperationHandle>& part);
+  void give_turn(Running& running, std::unique_ptr<Line> line);
+  void leave_turns(OperationHandle handle, Running& ended, const OperationResult& result,
+                   MonotonicTime now);
+  void pass_turn(Running& ended);
+  OperationHandle overtake(OperationHandle handle, Running& first);
+  void settle_overtaken(Line& line, const OperationResult& of_last, MonotonicTime now);
+  void fail_mismatched(Line& line, const OperationResult& shown, MonotonicTime now);
+  void end_in_line(std::list<OperationHandle>& part, ErrorCode error, const Record& record,
+                   MonotonicTime now);
 
   HomeRange& range_of(const Placement& placement);
   bool may_acquire(const HomeRange& home, MonotonicTime now) const;
@@ -320,7 +329,7 @@ class Coordinator final : private BallotSource {
   std::uint64_t highest_round_ = 0;
   std::size_t answered_early_ = 0;
   HandleTable<Running> operations_;
-  NameTable<Running> writers_;        // those that hold their keys
+  NameTable<Running> turns_;          // those that have the turn of their key
   std::size_t waiting_for_turn_ = 0;  // behind all of them
   RangeMap<HomeRange> ranges_;
   HomeKeys home_keys_;
@@ -335,7 +344,7 @@ class Coordinator final : private BallotSource {
   CoordinatorCounters counters_;
   std::size_t reply_value_bytes_ = 0;  // of all that are running
   std::size_t operation_bytes_ = 0;
-  std::deque<OperationHandle> ready_;  // writes whose turn has come; run before a call returns
+  std::deque<OperationHandle> ready_;  // whose wait is over; run before a call returns
 };
 
 }  // namespace grey::cluster

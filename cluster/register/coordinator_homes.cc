@@ -17,6 +17,10 @@ void Coordinator::note_range_round(RangeToken range, std::uint64_t round) {
   highest_round_ = std::max(highest_round_, round);
 }
 
+std::uint64_t Coordinator::promise_round(RangeToken range) const {
+  return ranges_.find(range)->second.promise_round;
+}
+
 // The first replica that is up, in the order of homes, takes the promise if a majority can give it;
 // others leave it alone.
 bool Coordinator::may_acquire(const HomeRange& home, MonotonicTime now) const {

@@ -95,7 +95,7 @@ TEST_F(CoordinatorStraggler, LotsAreDrawnBeforeTheNextRound) {
   cluster_.forget_messages();
   cluster_.advance(CoordinatorOptions{}.settle_time);
   EXPECT_EQ(cluster_.sent_count(), 0u);
-  cluster_.advance(CoordinatorOptions{}.contention_delay_max);
+  cluster_.advance(CoordinatorOptions{}.contention_delay);
   EXPECT_EQ(cluster_.sent_count(), 3u);
 }
 

@@ -43,7 +43,7 @@ void Coordinator::on_timer(OperationHandle handle, Running& running, MonotonicTi
   if (running.spared.any()) return ask_spared(handle, running, now);
   running.due = never;
   running.rounds_timed_out += running.is_round ? 1 : 0;
-  execute(handle, running, running.resume().on_timeout(), now);
+  execute(handle, running, running.operation.on_timeout(), now);
 }
 
 void Coordinator::watch(OperationHandle handle, Running& running) {

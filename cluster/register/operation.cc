@@ -44,7 +44,7 @@ std::size_t Operation::reply_value_bytes() const noexcept {
 
 Step Operation::begin_read() {
   GREY_CHECK(request_.kind == OperationKind::get);
-  return request_.level == Level::stale_one ? stale_read() : read(false);
+  return request_.level == Level::stale_one ? stale_read() : read(reads_ > 0);
 }
 
 Step Operation::begin_prepare() { return prepare(); }
@@ -98,7 +98,9 @@ Step Operation::stale_read() {
 }
 
 Step Operation::prepare() {
+  if (request_.kind == OperationKind::get && !has_turn_) return wait_for_turn();
   fast_ = false;
+  note_round(ballots_->promise_round(request_.placement.range));
   const BallotWindow& window = request_.window;
   std::uint64_t round = round_seen_ + 1;
   if (request_.kind == OperationKind::resolve) {
@@ -143,11 +145,23 @@ Step Operation::accept(Record record, Purpose purpose) {
   return step;
 }
 
-Step Operation::pause() { return enter(Phase::pausing, Step::Kind::pause); }
+Step Operation::wait_for_turn() {
+  replies_.clear();
+  return enter(Phase::idle, Step::Kind::turn);
+}
+
+// A get reads before it tries again: the winner has most likely done its work.
+Step Operation::pause() {
+  next_read_ = request_.kind == OperationKind::get;
+  rounds_lost_ += count(Vote::refused) > 0 ? 1 : 0;
+  Step step = enter(Phase::pausing, Step::Kind::pause);
+  step.tries = rounds_lost_;
+  return step;
+}
 
 Step Operation::pause_before_read() {
   next_read_ = true;
-  Step step = pause();
+  Step step = enter(Phase::pausing, Step::Kind::pause);
   step.hurry = true;
   step.tries = reads_;
   return step;
@@ -252,6 +266,11 @@ OperationResult Operation::expire() const {
     result.error = in_vain ? ErrorCode::no_quorum : ErrorCode::deadline_exceeded;
   }
   return result;
+}
+
+bool Operation::may_hide_behind(const Record& chosen) const noexcept {
+  const BallotWindow& window = request_.window;
+  return window.contains(chosen.ballot) && !(chosen.base && window.above(*chosen.base));
 }
 
 Step Operation::advance() {
@@ -566,9 +585,7 @@ void Operation::keep(std::size_t replica, const ReplicaReply& reply) {
 }
 
 void Operation::check_invariants() const {
-  const bool write = request_.kind == OperationKind::put ||
-                     request_.kind == OperationKind::remove || request_.kind == OperationKind::cas;
-  GREY_CHECK(write || !first_);
+  GREY_CHECK(is_write(request_.kind) || !first_);
   if (first_) {
     GREY_CHECK(*first_ <= last_);
     GREY_CHECK(bugs_.has(PlantedBug::attempts_leave_window) ||

@@ -29,6 +29,10 @@ enum class Durability : std::uint8_t { synced, async };
 
 enum class OperationKind : std::uint8_t { get, put, remove, cas, resolve };
 
+constexpr bool is_write(OperationKind kind) noexcept {
+  return kind == OperationKind::put || kind == OperationKind::remove || kind == OperationKind::cas;
+}
+
 /// What a CAS expects to find.
 struct Expectation {
   enum class Kind : std::uint8_t { absent, value, version };
@@ -76,14 +80,15 @@ struct OperationResult {
 
 /// What the coordinator does next for an operation.
 struct Step {
-  enum class Kind : std::uint8_t { wait, read, prepare, accept, pause, finish };
+  /// turn: a get has to prepare, and has not the turn of its key. It begins anew when it may.
+  enum class Kind : std::uint8_t { wait, read, prepare, accept, pause, turn, finish };
   Kind kind = Kind::wait;
   bool want_values = false;     // read: from all replicas (else from the one nearest); prepare
   bool nearest_only = false;    // read: of no other replica
   bool majority_first = false;  // read, accept: others later, or if these do not agree soon
   bool no_values = false;       // read: of nobody
   bool hurry = false;           // wait, pause: only a short moment
-  std::uint32_t tries = 0;      // pause before a read: read rounds so far
+  std::uint32_t tries = 0;      // pause: read rounds so far before a read, else rounds lost
   Ballot ballot;                // prepare
   Record record;                // accept
   OperationResult result;       // finish
@@ -96,6 +101,9 @@ class BallotSource {
   /// A new ballot in `round` of the current epoch.
   virtual Ballot mint(std::uint64_t round) = 0;
   virtual std::uint64_t epoch() const = 0;
+  /// The round of the latest promise of the range that this node has asked for. Nothing is prepared
+  /// there: a home takes all ballots of its interval for those of its one-round writes (rule 10).
+  virtual std::uint64_t promise_round(RangeToken) const { return 0; }
   /// This node's wall clock. It decides only when an expiry write is tried (rule 19), never what is
   /// chosen or in which order. 0, as here: nothing ever expires.
   virtual std::uint64_t unix_time_ms() const { return 0; }
@@ -108,6 +116,9 @@ class Operation {
 
   /// Tells of a round in use, so that the first PREPARE goes above it; before the start.
   void note_round(std::uint64_t round) noexcept { round_seen_ = std::max(round_seen_, round); }
+  /// Whether it is its node's one proposer of the key.
+  void set_turn(bool has) noexcept { has_turn_ = has; }
+  bool has_turn() const noexcept { return has_turn_; }
   /// Starts a GET: by asking for agreement, or one replica for a stale read.
   Step begin_read();
   /// Starts by preparing a ballot of its own: any coordinator, any key (also for resolve).
@@ -126,6 +137,11 @@ class Operation {
   Step on_timeout();
   /// The deadline has passed: the honest answer as things stand.
   OperationResult expire() const;
+  /// Whether a blind write that was never sent may count as replaced by this later one, which is
+  /// chosen: only if no RESOLVE of it can ever say "never applied" (rules 15 and 20).
+  bool may_hide_behind(const Record& chosen) const noexcept;
+  /// What a put or remove writes, without a ballot.
+  Record blind_record() const { return proposal_on({}, {}); }
 
   const OperationRequest& request() const noexcept { return request_; }
   /// True once an ACCEPT that carries this operation's id was sent.
@@ -169,6 +185,7 @@ class Operation {
   Step read(bool want_values);
   Step prepare();
   Step accept(Record record, Purpose purpose);
+  Step wait_for_turn();
   Step pause();
   Step pause_before_read();
   Step finish(ErrorCode error, Record record = {});
@@ -221,6 +238,8 @@ class Operation {
   std::uint64_t round_seen_;
   Ballot floor_;  // the largest purge floor seen in this step (rule 6)
   std::uint32_t reads_ = 0;
+  std::uint32_t rounds_lost_ = 0;  // to other proposers
+  bool has_turn_ = false;
   bool asked_ = false;        // some message was sent
   bool quorum_seen_ = false;  // a majority answered some step
   bool copies_ = false;       // a PREPARE has found a value that has to be copied

@@ -60,8 +60,10 @@ TEST_F(OperationExpiry, AReaderThatFailsToExpireItSaysNothing) {
   EXPECT_NE(op.expire().error, ErrorCode::not_found);
   EXPECT_NE(op.expire().error, ErrorCode::ok);
   // Refused: somebody else was faster. It looks again, and finds a new value.
-  prepare_after_refusal(op, foreign(50));
+  read_after_refusal(op, foreign(50));
   const Record newer = value_record(foreign(50), "new", 2);
+  both(op, holds(newer), holds(old_));
+  ASSERT_EQ(op.on_no_reply(2).kind, Step::Kind::prepare);
   const Step copy = both(op, holds(newer), holds(old_));
   ASSERT_EQ(copy.kind, Step::Kind::accept);
   EXPECT_EQ(copy.record.value.view(), "new");

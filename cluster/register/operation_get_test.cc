@@ -132,7 +132,10 @@ TEST_F(OperationGet, ARefusedIdentityRoundIsTriedAgainHigher) {
   Operation op = get();
   const Step first = disagree_until_prepare(op, old_, newer_);
   both(op, holds(old_), holds(newer_));
-  const Step again = prepare_after_refusal(op, foreign(50));
+  read_after_refusal(op, foreign(50));
+  both(op, holds(old_), holds(newer_));
+  const Step again = op.on_no_reply(2);
+  ASSERT_EQ(again.kind, Step::Kind::prepare);
   EXPECT_GT(again.ballot, first.ballot);
   EXPECT_EQ(again.ballot.round, 51U);  // no window binds a reader
 }

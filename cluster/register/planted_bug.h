@@ -64,6 +64,10 @@ enum class PlantedBug : std::uint8_t {
   recovers_from_one_replica,
   // 19: expiry
   local_clock_hides_value,
+  // 20: shared rounds
+  fails_by_earlier_round,
+  overtaken_by_unchosen,
+  overtaken_by_earlier,
   end
 };
 

@@ -48,6 +48,9 @@ static constexpr BugEntry bugs[] = {
     {PlantedBug::recovers_without_copying, "recovers_without_copying", 16, "memory"},
     {PlantedBug::recovers_from_one_replica, "recovers_from_one_replica", 16, "memory"},
     {PlantedBug::local_clock_hides_value, "local_clock_hides_value", 19, "expiry"},
+    {PlantedBug::fails_by_earlier_round, "fails_by_earlier_round", 20, "home"},
+    {PlantedBug::overtaken_by_unchosen, "overtaken_by_unchosen", 20, "home"},
+    {PlantedBug::overtaken_by_earlier, "overtaken_by_earlier", 20, "home"},
 };
 static_assert(std::size(bugs) + 1 == static_cast<std::size_t>(PlantedBug::end));
 

@@ -73,7 +73,9 @@ class OperationFixture : public ::testing::Test {
     return r;
   }
   Operation operation(OperationRequest r, std::uint64_t round_seen = 0) {
-    return Operation(std::move(r), round_seen, ballots_);
+    Operation made(std::move(r), round_seen, ballots_);
+    made.set_turn(true);
+    return made;
   }
 
   // Replies.
@@ -135,6 +137,11 @@ class OperationFixture : public ::testing::Test {
     Step step = op.on_timeout();
     EXPECT_EQ(step.kind, Step::Kind::prepare);
     return step;
+  }
+  /// The same of a get, up to the READ that comes before its next PREPARE.
+  static void read_after_refusal(Operation& op, const Ballot& promise) {
+    EXPECT_EQ(majority(op, refused(promise)).kind, Step::Kind::pause);
+    EXPECT_EQ(op.on_timeout().kind, Step::Kind::read);
   }
 
   TestBallots ballots_;
