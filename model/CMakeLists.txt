@@ -17,3 +17,7 @@ foreach(check IN LISTS checks)
     set_tests_properties(model.${name} PROPERTIES TIMEOUT 300 ${GREY_BUSY_TEST} LABELS model)
   endif()
 endforeach()
+add_test(NAME model.a_counterexample_is_told
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/check.py --story home.overtaken_on_old_base)
+set_tests_properties(model.a_counterexample_is_told PROPERTIES TIMEOUT 300 ${GREY_BUSY_TEST} LABELS model
+  PASS_REGULAR_EXPRESSION "client 2 is told: never applied")

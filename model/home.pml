@@ -1,4 +1,5 @@
-/* Rules 8 to 10: writes by the home, the holder of a range's promise, in one round.
+/* Rules 8 to 10: writes by the home, the holder of a range's promise, in one round. Rule 20: writes
+ * that wait for their turn, and are answered by the round of another.
  *
  * HOME is the ballot of its promise, FAST(i) that of operation i's attempt under it; nobody else has
  * ballots in between. Its operations take turns. */
@@ -32,6 +33,50 @@
 #define OPERATIONS 2
 #define CLIENTS at_home(1, cas, OLD, BIT(7)); client(2, cas, OLD, BIT(2) | BIT(6))
 #define MESSAGES ACCEPT(2) ACCEPT(4) ACCEPT(6) ACCEPT(7)
+#elif SCENARIO == 4 /* a reader finishes somebody else's write while the home compares */
+#define BALLOTS 6
+#define HOME 3
+#define IS_HOMES(i) ((i) == 2)
+#define OPERATIONS 4
+#ifdef READER_IN_INTERVAL
+#define READERS 4
+#else
+#define READERS 6
+#endif
+#define CLIENTS \
+  client(1, put, 0, BIT(2)); turn = 2; at_home(2, cas, OLD, 0); client(3, get, 0, BIT(READERS)); \
+  kind_of[4] = get; run LastGet(4)
+#define MESSAGES ACCEPT(2) ACCEPT(5) ACCEPT(READERS)
+#elif SCENARIO == 5 /* a put is overtaken, and the key is read */
+#define BALLOTS 7
+#define HOME 3
+#define IS_HOMES(i) ((i) == 1)
+#define OPERATIONS 3
+#define WINDOW_LOW 0
+#define WINDOW_HIGH 7
+#define CLIENTS \
+  turn = 0; at_home(1, put, 0, BIT(7)); kind_of[2] = put; run Overtaken(2); client(3, get, 0, BIT(6))
+#define MESSAGES ACCEPT(4) ACCEPT(6) ACCEPT(7)
+#elif SCENARIO == 6 /* a put is overtaken, and its client asks what became of it */
+#define BALLOTS 8
+#define HOME 3
+#define IS_HOMES(i) ((i) == 1)
+#define OPERATIONS 2
+#define WINDOW_LOW 2
+#define WINDOW_HIGH 6
+#define CLIENTS \
+  turn = 0; at_home(1, put, 0, BIT(6) | BIT(8)); kind_of[2] = put; run Overtaken(2); \
+  run Resolve(2, BIT(7))
+#define MESSAGES ACCEPT(4) ACCEPT(6) ACCEPT(7) ACCEPT(8)
+#elif SCENARIO == 7 /* a CAS fails by what the put before it has written */
+#define BALLOTS 6
+#define HOME 3
+#define IS_HOMES(i) ((i) == 1)
+#define OPERATIONS 3
+#define CLIENTS \
+  at_home(1, put, 0, 0); kind_of[2] = cas; expected_by[2] = 3; run Mismatched(2); \
+  client(3, cas, 1, BIT(6))
+#define MESSAGES ACCEPT(4) ACCEPT(6)
 #endif
 #ifdef LAST_WRITE
 #define VALUE_AT_FIRST LAST_WRITE
@@ -48,6 +93,7 @@ byte turn = 1;
 byte last_write = LAST_WRITE; /* its last chosen one under the promise; 0: nothing to build on */
 bool in_doubt;   /* an attempt's outcome is not known: no CAS in one round */
 bool raised;     /* it has prepared the key above its promise */
+byte made_at;    /* rule 20: the ballot at which the overtaking write is chosen */
 
 #ifndef BLIND_BASE
 #define BLIND_BASE UNKNOWN
@@ -55,6 +101,7 @@ bool raised;     /* it has prepared the key above its promise */
 #define IS_FAST(b) ((b) > HOME && (b) <= FAST(2))
 
 #define BEFORE_ANSWER \
+  made_at = ((SCENARIO == 5 || SCENARIO == 6) && me == 1 -> ballot : made_at); \
   if \
   :: IS_HOMES(me) && IS_FAST(ballot) -> last_write = ballot; in_doubt = false \
   :: IS_HOMES(me) && !IS_FAST(ballot) -> forget_key() \
@@ -143,6 +190,53 @@ at_home:
   atomic { decide_at_home() };
   go_on()
 }
+
+#if SCENARIO == 4
+/* It only ends the story, so that it may as well begin late: far fewer states. */
+proctype LastGet(byte me) {
+  atomic { answer[2] != UNANSWERED && answer[3] != UNANSWERED -> run Get(me, 0) }
+}
+#endif
+
+#ifdef WINDOW_HIGH
+#ifdef OVERTAKEN_BY_UNCHOSEN
+#define IS_HIDDEN (sent != 0)
+#elif defined(OVERTAKEN_BEYOND_WINDOW)
+#define IS_HIDDEN (made_at != 0 && base[made_at] > WINDOW_LOW)
+#elif defined(OVERTAKEN_ON_OLD_BASE)
+#define IS_HIDDEN (made_at != 0 && made_at <= WINDOW_HIGH)
+#else
+#define IS_HIDDEN (made_at != 0 && made_at <= WINDOW_HIGH && base[made_at] > WINDOW_LOW)
+#endif
+
+/* Rule 20. It is never sent; operation 1 comes after it, and has the turn. */
+proctype Overtaken(byte me) {
+  byte told;
+  atomic { begin(); turn = 1 }
+  atomic {
+    IS_HIDDEN ->
+    assert(answer[me] != NEVER);
+    told = APPLIED;
+    answer_client()
+  }
+  atomic { answer[me] == NEVER -> assert(false) } /* RESOLVE denies it */
+}
+#endif
+
+#if SCENARIO == 7
+#ifdef FAILS_BY_EARLIER_ROUND
+#define WAITS_IN_TIME (answer[1] == UNANSWERED)
+#else
+#define WAITS_IN_TIME (!HAS(begun, 1))
+#endif
+
+/* Rule 20. It is never sent; operation 1 has the turn before it. */
+proctype Mismatched(byte me) {
+  byte told;
+  atomic { WAITS_IN_TIME -> begin() }
+  atomic { answer[1] == APPLIED -> told = FAILED; answer_client() }
+}
+#endif
 
 #define PROMISES_RANGE(r) (range_promised[r] < HOME)
 
