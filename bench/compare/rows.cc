@@ -44,6 +44,12 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   {{p50_us, "grey", "etcd", at_most, 0.5},
                    {p50_us, "grey", "redis", at_most, 0.75},
                    {p50_us, "grey", "skeleton", at_most, 1.4}}});
+  rows.push_back({"put-hot",
+                  "durable quorum put, 100 B, 50 clients on one key",
+                  shape(Operation::put, 50, 1, 100),
+                  {"grey", "etcd", "redis"},
+                  {}});
+  rows.back().shape.keys = 1;
   rows.push_back({"get",
                   "linearizable get, 3 nodes, 100 B, 50 clients",
                   shape(Operation::get, 50, 1, 100),

@@ -160,7 +160,7 @@ class RowRun {
 
 Row run_row(const RowPlan& plan, const RunOptions& options) {
   RowPlan left = plan;
-  left.shape.keys = options.keys;
+  if (plan.shape.keys > 1) left.shape.keys = options.keys;
   for (const std::string& id : options.without) {
     std::erase(left.systems, id);
     const auto needs_it = [&](const Target& t) { return t.of == id || t.against == id; };
