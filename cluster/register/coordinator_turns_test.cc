@@ -29,18 +29,23 @@ class Turns : public ::testing::Test {
     const auto is_over = [this](OperationHandle handle) { return cluster_.finished(handle); };
     while (!std::ranges::all_of(handles, is_over)) {
       ASSERT_LT(cluster_.now(), limit) << "they do not end";
-      due_.resize(cluster_.sent_count(), cluster_.now() + round);
-      cluster_.advance(milliseconds(1));
-      for (; answered_ < due_.size() && due_[answered_] <= cluster_.now(); ++answered_) {
-        cluster_.round_trip(ScriptedCluster::Message(cluster_.sent()[answered_]));
-      }
+      pass_a_millisecond(round);
+    }
+  }
+  void pass_a_millisecond(Duration round = milliseconds(1)) {
+    while (due_.size() < cluster_.sent_count()) {
+      const bool is_accept = cluster_.sent()[due_.size()].is<AcceptRequest>();
+      due_.push_back(cluster_.now() + round + (is_accept ? value_time_ : Duration()));
+    }
+    cluster_.advance(milliseconds(1));
+    for (std::size_t i = 0; i < due_.size(); ++i) {
+      if (due_[i] > cluster_.now()) continue;
+      due_[i] = never;
+      cluster_.round_trip(ScriptedCluster::Message(cluster_.sent()[i]));
     }
   }
   /// What has been sent so far and is not delivered by hand is lost.
-  void lose_messages() {
-    answered_ = cluster_.sent_count();
-    due_.resize(answered_);
-  }
+  void lose_messages() { due_.assign(cluster_.sent_count(), never); }
   void write(NodeId node, OperationRequest request) {
     const OperationHandle handle = cluster_.start(node, std::move(request));
     run({handle});
@@ -77,7 +82,7 @@ class Turns : public ::testing::Test {
 
   ScriptedCluster cluster_;
   std::vector<MonotonicTime> due_;  // of each message
-  std::size_t answered_ = 0;
+  Duration value_time_{};           // that an ACCEPT takes longer
 };
 
 // ---- one proposer a node ----------------------------------------------------------------------
@@ -179,12 +184,14 @@ TEST_F(TurnsBesideAWrite, GetsAndWritesThatWaitAlternate) {
 // Found by the simulator: with pauses shorter than a round, each PREPARE spoilt another's ACCEPT.
 TEST_F(Turns, ContendersEndThoughRoundsAreLongerThanTheFirstPauses) {
   write_what_has_expired();
+  value_time_ = milliseconds(300);
   Handles all;
   for (NodeId node = 20; node < 25; ++node) {
     cluster_.add_coordinator(node);
     all.push_back(cluster_.start(node, ScriptedCluster::cas(node, "never there", "v")));
+    for (int ms = 0; ms < 60; ++ms) pass_a_millisecond();
   }
-  run(all, milliseconds(150));
+  run(all);
   expect_all(all, ErrorCode::precondition_failed);
 }
 
