@@ -377,6 +377,16 @@ void a_majority_is_slow(Watcher& watcher) {
   watcher.run(w, 6s);
 }
 
+void a_key_is_hot(Watcher& watcher) {
+  storage::MemoryDiskOptions disk;
+  disk.sync_latency_min = disk.sync_latency_max = 20ms;
+  NodeWorld w(6, disk);
+  start(w, watcher);
+  const auto client = w.client_of(1);
+  for (int i = 0; i < 10; ++i) w.put(*client, "key", nullptr);
+  watcher.pass(w, 1s);
+}
+
 /// The first node with the smallest budget that there is.
 void make_small(NodeWorld& w) {
   NodeConfig small = testing::simulated_config(1, w.topology);
@@ -477,7 +487,7 @@ TEST(MetricExercises, EveryRowMoves) {
        {clients_at_work, nodes_come_and_go, an_outcome_stays_unknown, too_many_clients, disks_fail,
         a_peer_keeps_failing, a_majority_is_slow, the_queues_are_full, more_than_fits,
         a_disk_stands_still, clients_are_particular, clients_list, shards_share_a_node,
-        replicas_differ, keys_are_removed, everything_is_scrubbed, ranges_get_busy}) {
+        replicas_differ, keys_are_removed, everything_is_scrubbed, ranges_get_busy, a_key_is_hot}) {
     scenario(watcher);
     watcher.forget();
   }
