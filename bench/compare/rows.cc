@@ -71,6 +71,16 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   shape(Operation::cas, 50, 1, 100),
                   {"grey", "etcd"},
                   {{per_second, "grey", "etcd", at_least, 4}}});
+  rows.push_back({"list",
+                  "the 100 keys of a prefix with their values of 100 B, 50 clients",
+                  shape(Operation::list, 50, 1, 100),
+                  {"grey", "etcd"},
+                  {}});
+  rows.push_back({"list-one",
+                  "the 100 keys of a prefix with their values of 100 B, 1 client",
+                  shape(Operation::list, 1, 1, 100),
+                  {"grey", "etcd"},
+                  {}});
   rows.push_back({"put-16k",
                   "durable quorum put of 16 KiB, 50 clients",
                   shape(Operation::put, 50, 1, 16 * kib),

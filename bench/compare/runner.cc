@@ -93,7 +93,7 @@ class RowRun {
     std::filesystem::create_directories(directory);
     const Status ready = system->start(directory);
     std::string problem = ready ? "" : ready.error().message();
-    if (ready && plan_.shape.operation <= Operation::cas) problem = fill(*system);
+    if (ready && plan_.shape.operation <= Operation::list) problem = fill(*system);
     if (problem.empty()) {
       let_settle(name, *system);
       return system;
@@ -105,7 +105,7 @@ class RowRun {
   // Every key once, so that reads find them and writes replace something. Returns what went wrong.
   std::string fill(System& system) {
     Shape shape = plan_.shape;
-    if (shape.operation == Operation::get) shape.operation = Operation::put;
+    if (shape.operation != Operation::cas) shape.operation = Operation::put;
     shape.connections = std::max(shape.connections, 50);
     const auto under_way = static_cast<std::uint64_t>(shape.connections * shape.depth);
     Meter meter({.operations = shape.keys + under_way});

@@ -16,6 +16,7 @@ enum class Operation : std::uint8_t {
   put,   // durable on a majority
   get,   // linearizable
   cas,   // replaces a value if it is still the one that was read or written last
+  list,  // the keys of a folder, with their values; linearizable
   echo,  // sends value_bytes, gets them back
   send   // sends value_bytes, gets a sign that they have come
 };
@@ -61,6 +62,16 @@ inline ShortBytes key_name(std::uint64_t number) {
   for (to += zero.copy(to, zero.size()); number > 0; number /= 10) {
     *--to = static_cast<char>('0' + number % 10);
   }
+  return name;
+}
+
+/// How many keys have one folder_of().
+inline constexpr std::size_t folder_keys = 100;
+
+/// The prefix that a key shares with its neighbours.
+inline Bytes folder_of(std::uint64_t number) {
+  Bytes name(key_name(number));
+  name.resize(name.size() - 2);
   return name;
 }
 

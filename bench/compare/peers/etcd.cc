@@ -2,8 +2,10 @@
 
 #include <etcd_rpc.grpc.pb.h>
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
+#include <utility>
 
 #include "bench/compare/peers/grpc_load.h"
 #include "bench/compare/peers/processes.h"
@@ -47,6 +49,22 @@ struct Getting {
   const char* hear(std::size_t, const Response& response) {
     const bool found = response.kvs_size() == 1 && response.kvs(0).value().size() == value_bytes;
     return found ? nullptr : "the key has another value, or none";
+  }
+};
+
+struct Listing : Getting {
+  void ask(std::size_t, Request& request) {
+    Bytes folder = folder_of(keys.next());
+    request.set_key(folder);
+    ++folder.back();
+    request.set_range_end(folder);
+  }
+  const char* hear(std::size_t, const Response& response) {
+    const auto is_whole = [&](const rpc::KeyValue& found) {
+      return found.value().size() == value_bytes;
+    };
+    const bool has_all = std::cmp_equal(response.kvs_size(), folder_keys);
+    return has_all && std::ranges::all_of(response.kvs(), is_whole) ? nullptr : "another listing";
   }
 };
 
@@ -127,6 +145,10 @@ class Etcd final : public System {
     if (shape.operation == Operation::get) {
       Getting getting{KeyOrder(shape), shape.value_bytes};
       return GrpcLoad(getting, meter).run(leader_, shape);
+    }
+    if (shape.operation == Operation::list) {
+      Listing listing{{KeyOrder(shape), shape.value_bytes}};
+      return GrpcLoad(listing, meter).run(leader_, shape);
     }
     if (shape.operation == Operation::cas) {
       const auto hands = static_cast<std::size_t>(shape.connections * shape.depth);

@@ -9,6 +9,7 @@
 #include "cluster/ring/ring.h"
 #include "cluster/ring/token.h"
 #include "protocol/data_messages.h"
+#include "protocol/list_messages.h"
 #include "protocol/msgpack_writer.h"
 
 namespace grey::compare {
@@ -72,6 +73,15 @@ class StoreCalls final : public SessionLoad {
       protocol::encode_head(protocol::GetRequest{.key = key}, head_);
       return begin_call(number, line, options, {.head = head_});
     }
+    if (shape_.operation == Operation::list) {
+      options.method = protocol::method::list;
+      options.reply_bytes_max =
+          static_cast<std::uint32_t>(protocol::limit::list_overhead_bytes +
+          folder_keys * (protocol::limit::list_entry_overhead_bytes + key.size() + shape_.value_bytes));
+      const Bytes folder = folder_of(hand.key);
+      protocol::encode_head(protocol::ListRequest{.prefix = folder, .with_values = true}, head_);
+      return begin_call(number, line, options, {.head = head_});
+    }
     hand.operation = {client.id, ++client.sequence};
     const protocol::WireWindow window = {epoch_, {}, std::uint64_t{1} << 20};
     if (swaps) {
@@ -105,8 +115,19 @@ class StoreCalls final : public SessionLoad {
           got.value.size() != shape_.value_bytes) {
         return "the key has another value";
       }
+    } else if (shape_.operation == Operation::list && !is_whole_folder(body)) {
+      return "another listing";
     }
     return nullptr;
+  }
+
+  bool is_whole_folder(ByteView body) const {
+    protocol::ListReply page;
+    return protocol::decode(body, protocol::DataLimits{}, page) == ErrorCode::ok &&
+           page.entries.size() == folder_keys && !page.continuation &&
+           std::ranges::all_of(page.entries, [&](const protocol::ListEntry& entry) {
+             return entry.value && entry.value->size() == shape_.value_bytes;
+           });
   }
 
   const std::uint64_t epoch_;
