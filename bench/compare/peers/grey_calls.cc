@@ -77,7 +77,8 @@ class StoreCalls final : public SessionLoad {
       options.method = protocol::method::list;
       options.reply_bytes_max =
           static_cast<std::uint32_t>(protocol::limit::list_overhead_bytes +
-          folder_keys * (protocol::limit::list_entry_overhead_bytes + key.size() + shape_.value_bytes));
+                                     folder_keys * (protocol::limit::list_entry_overhead_bytes +
+                                                    key.size() + shape_.value_bytes));
       const Bytes folder = folder_of(hand.key);
       protocol::encode_head(protocol::ListRequest{.prefix = folder, .with_values = true}, head_);
       return begin_call(number, line, options, {.head = head_});
