@@ -12,6 +12,7 @@
 #include "storage/rocksdb/file_watch.h"
 #include "storage/rocksdb/kept_files.h"
 #include "storage/rocksdb/large_puts.h"
+#include "storage/rocksdb/memtable.h"
 #include "storage/rocksdb/nice_compactions.h"
 #include "storage/rocksdb/opening.h"
 #include "storage/rocksdb/reader_pool.h"
@@ -57,6 +58,7 @@ rocksdb::ReadOptions read_options(const SnapshotPointer& snapshot) {
 /// What is read from, and who wants to know of what makes no sense.
 struct Source {
   rocksdb::DB& database;
+  const rocksdb::MemTableRepFactory& memtables;
   const ValueFiles& values;
   FileScrubber& files;
 
@@ -77,9 +79,10 @@ Result<std::optional<Bytes>> read_one(const Source& from, ByteView key,
 }
 
 // Keys that are looked for together share the way through each table's index and filter.
-std::vector<Peeked> read_small(rocksdb::DB& database, std::span<const Bytes> keys,
-                               std::size_t value_bytes_max) {
+std::vector<Peeked> read_small(rocksdb::DB& database, const rocksdb::MemTableRepFactory& memtables,
+                               std::span<const Bytes> keys, std::size_t value_bytes_max) {
   const std::vector<rocksdb::Slice> wanted(keys.begin(), keys.end());
+  prefetch_places(memtables, wanted);
   std::vector<rocksdb::PinnableSlice> stored(keys.size());
   std::vector<rocksdb::Status> found(keys.size());
   auto options = read_options(nullptr);
@@ -159,9 +162,9 @@ class Reader final : public BlockingReader {
     return read_page(from_, {Bytes(first), Bytes(last), entries_max, bytes_max}, snapshot_);
   }
   std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override {
-    if (!committer_.are_readable(keys)) return std::vector<Peeked>(keys.size());
+    if (!has_all_ && !committer_.are_readable(keys)) return std::vector<Peeked>(keys.size());
     gets_ += keys.size();
-    return read_small(from_.database, keys, value_bytes_max);
+    return read_small(from_.database, from_.memtables, keys, value_bytes_max);
   }
   /// Fails if RocksDB has refused something that was to be read.
   const Status& readable() const noexcept { return readable_; }
@@ -213,6 +216,7 @@ struct RocksDbEngine::Parts {
   std::shared_ptr<Health> health = std::make_shared<Health>();
   std::unique_ptr<rocksdb::Env> environment;
   std::shared_ptr<FlushWatch> flushes = std::make_shared<FlushWatch>();
+  std::shared_ptr<rocksdb::MemTableRepFactory> memtables;
   std::unique_ptr<rocksdb::DB> database;
   std::shared_ptr<KeptFiles> kept = std::make_shared<KeptFiles>();
   std::unique_ptr<Journal> journal;
@@ -303,7 +307,7 @@ void RocksDbEngine::Port::read(std::move_only_function<void(Result<R>)> done,
   const auto fatal = parts_.health->fatal();
   const bool sync_failed = fatal && fatal->code == ErrorCode::sync_failed;
   if (!sync_failed && !parts_.readers->full()) {
-    const Source from{*parts_.database, *parts_.values, *parts_.files};
+    const Source from{*parts_.database, *parts_.memtables, *parts_.values, *parts_.files};
     return parts_.readers->submit(
         mailbox_, [this, from, &committer = *parts_.committer, handle = handle_of(snapshot),
                    done = std::move(done), look = std::move(look)]() mutable {
@@ -360,6 +364,7 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
     parts->environment = make_environment(options, parts->health);
     auto tuning = tuned(options);
     tuning.env = parts->environment.get();
+    parts->memtables = tuning.memtable_factory;
     tuning.listeners.push_back(
         std::make_shared<BackgroundErrors>(parts->health, mailbox, options.on_background_error));
     tuning.listeners.push_back(parts->flushes);
