@@ -422,6 +422,9 @@ std::size_t Replica::size_of(const Entry& entry) const noexcept {
 }
 
 void Replica::check_invariants() const {
+  for (const auto& [range, state] : range_states_) {
+    GREY_CHECK(lost_ranges_.contains(range) == (state.memory != RangeMemory::whole));
+  }
   std::size_t bytes = 0;
   std::size_t loading = 0;
   const auto check = [&](const Entry& entry) {

@@ -151,7 +151,7 @@ class Replica {
   void regain(RangeToken range, const Ballot& purge_floor, Task done);
   RangeMemory memory_of(RangeToken range) const;
   Ballot purge_floor_of(RangeToken range) const;
-  bool has_lost_ranges() const;
+  bool has_lost_ranges() const noexcept { return !lost_ranges_.empty(); }
   /// A key of that token was found to be faulty by somebody else.
   void report_fault(RangeToken range, Token token);
   /// The stored state of the range was found to be faulty: it is written anew, as it is known here.
@@ -223,6 +223,7 @@ class Replica {
   void erase(Entry& entry, RangeToken range);
   void load_lives(std::move_only_function<void(Status)> done);
   Status take_range_state(const storage::KeyValue& stored);
+  RangeState& set_memory(RangeToken range, RangeMemory memory);
   bool has_lost(const Arc& range) const;
   void doubt_lost_leaves();
   void drop_cached(Token token);
@@ -278,6 +279,7 @@ class Replica {
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 
   RangeMap<HeldRange> range_states_;
+  std::set<RangeToken> lost_ranges_;  // those of them whose memory is not whole
   NameTable<Entry> entries_;
   std::list<Entry> young_;  // the next to be looked at by evict() last
   // Where memory is short, who has not been asked for lately is here, without its value. To vote on

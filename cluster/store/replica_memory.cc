@@ -22,6 +22,7 @@ Status Replica::take_range_state(const storage::KeyValue& stored) {
                             : Result<RangeState>(std::unexpected(opened.error()));
   if (state) {
     range_states_[*token] = {*state};
+    set_memory(*token, state->memory);
   } else {
     ++counters_.faulty_records;
     forget(*token, [] {});
@@ -39,9 +40,15 @@ Ballot Replica::purge_floor_of(RangeToken range) const {
   return found == nullptr ? Ballot() : found->second.purge_floor;
 }
 
-bool Replica::has_lost_ranges() const {
-  return std::ranges::any_of(
-      range_states_, [](const auto& range) { return range.second.memory != RangeMemory::whole; });
+RangeState& Replica::set_memory(RangeToken range, RangeMemory memory) {
+  if (memory == RangeMemory::whole) {
+    lost_ranges_.erase(range);
+  } else {
+    lost_ranges_.insert(range);
+  }
+  RangeState& state = range_states_[range];
+  state.memory = memory;
+  return state;
 }
 
 void Replica::report_fault(RangeToken range, Token token) {
@@ -123,8 +130,7 @@ Status Replica::meet(const Life& life, std::uint64_t process_nonce) {
 
 void Replica::forget(RangeToken range, Task done) {
   if (failed_) return;
-  RangeState& state = range_states_[range];
-  state.memory = RangeMemory::lost;
+  const RangeState& state = set_memory(range, RangeMemory::lost);
   busy_.interrupt(range);
   gate(write_range(range, state), {},
        [done = std::move(done)](const ReplicaReply&) mutable { done(); });
@@ -132,9 +138,8 @@ void Replica::forget(RangeToken range, Task done) {
 
 void Replica::fence(RangeToken range, const Ballot& fence, Task done) {
   if (failed_) return;
-  RangeState& state = range_states_[range];
+  RangeState& state = set_memory(range, RangeMemory::fenced);
   state.promised = std::max(state.promised, fence);
-  state.memory = RangeMemory::fenced;
   gate(write_range(range, state), {},
        [done = std::move(done)](const ReplicaReply&) mutable { done(); });
 }
@@ -150,9 +155,9 @@ void Replica::regain(RangeToken range, const Ballot& purge_floor, Task done) {
   const BatchNumber batch = write_range(range, whole);
   gate(batch, {}, [this, range, batch, done = std::move(done)](const ReplicaReply&) mutable {
     // Unless it has been lost again meanwhile, perhaps in the same batch.
-    HeldRange& now = range_states_[range];
+    const HeldRange& now = range_states_[range];
     if (now.changed_in == batch && now.memory == RangeMemory::fenced) {
-      now.memory = RangeMemory::whole;
+      set_memory(range, RangeMemory::whole);
       tombstones_.clear_soon(range);
     }
     done();
