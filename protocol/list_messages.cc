@@ -87,6 +87,11 @@ ErrorCode decode(ByteView body, const DataLimits& limits, ListRequest& out) noex
 }
 
 void encode(const ListReply& reply, Bytes& body) {
+  std::size_t bytes = body.size() + limit::list_overhead_bytes;
+  for (const ListEntry& entry : reply.entries) {
+    bytes += limit::list_entry_overhead_bytes + entry.key.size() + entry.value.value_or("").size();
+  }
+  body.reserve(bytes);
   Writer out(body);
   out.array(1).array(reply_fields);
   out.array(hint_fields).uint(reply.round_seen).nil();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/check.h"
 #include "cluster/ring/token.h"
@@ -28,7 +29,7 @@ std::vector<NodeId> ListMerge::to_ask() const {
 
 std::optional<Bytes> ListMerge::ask(NodeId node) {
   Source& source = sources_.at(node);
-  GREY_CHECK(!source.awaited && !source.lost && !source.seen.is_end());
+  GREY_CHECK(!source.awaited && !source.lost && !source.seen.is_end() && !source.next());
   source.awaited = true;
   if (source.seen.where == SeenTo::Where::start) return std::nullopt;
   return source.seen.name;
@@ -43,11 +44,9 @@ void ListMerge::on_page(NodeId node, NamePage page) {
   GREY_CHECK(seen > source.seen);  // whoever decodes a page sees to that
   // A majority may have gone ahead without this node: what is behind has been decided.
   source.seen = seen > position_ ? std::move(seen) : position_;
-  for (NameEntry& entry : page.entries) {
-    if (position_.covers(entry.key)) continue;
-    Bytes key = entry.key;
-    source.names.emplace(std::move(key), std::move(entry));
-  }
+  source.page = std::move(page.entries);
+  source.passed = 0;
+  while (source.next() != nullptr && position_.covers(source.next()->key)) ++source.passed;
 }
 
 void ListMerge::on_lost(NodeId node) {
@@ -92,21 +91,17 @@ SeenTo ListMerge::target() const {
 
 std::vector<Candidate> ListMerge::advance() {
   SeenTo reached = target();
-  std::set<Bytes> names;
-  for (const auto& [node, source] : sources_) {
-    for (const auto& [key, entry] : source.names) {
-      if (!reached.covers(key)) break;
-      names.insert(key);
-    }
-  }
   std::vector<Candidate> out;
-  for (const Bytes& key : names) {
-    if (auto candidate = decide(key)) out.push_back(*std::move(candidate));
+  out.reserve(names_kept() / sets_.sets().front().majority());
+  for (const NameEntry* name = least_name(); name != nullptr && reached.covers(name->key);
+       name = least_name()) {
+    if (auto candidate = take(name->key)) out.push_back(*std::move(candidate));
   }
   for (auto& [node, source] : sources_) {
-    const auto behind = [&](const auto& name) { return reached.covers(name.first); };
-    const auto end = std::ranges::find_if_not(source.names, behind);
-    source.names.erase(source.names.begin(), end);
+    if (source.next() == nullptr) {
+      source.page = {};
+      source.passed = 0;
+    }
     // One that was left behind goes on from where the others are.
     if (!source.awaited) source.seen = std::max(source.seen, reached);
   }
@@ -114,45 +109,64 @@ std::vector<Candidate> ListMerge::advance() {
   return out;
 }
 
-// As a GET decides (rule 6): a majority that reports one ballot, or that has no record at all. A
-// replica that has been seen beyond the name and did not name it reports absence.
-std::optional<Candidate> ListMerge::decide(const Bytes& key) {
+NameEntry* ListMerge::least_name() {
+  NameEntry* least = nullptr;
+  for (auto& [node, source] : sources_) {
+    NameEntry* const next = source.next();
+    if (next != nullptr && (least == nullptr || next->key < least->key)) least = next;
+  }
+  return least;
+}
+
+// Takes the least name from all who have it. A replica that has been seen beyond it and did not
+// name it reports absence.
+std::optional<Candidate> ListMerge::take(Bytes key) {
   const RangeId range = ring_.range_of(token_of(tenant_, key));
-  const auto replicas = ring_.replicas_of(range);
-  const std::size_t majority = replicas.size() / 2 + 1;
-  std::vector<const NameEntry*> votes;
   std::size_t absent = 0;
-  Candidate candidate;
-  for (const NodeId node : replicas) {
-    const auto source = sources_.find(node);
-    if (source == sources_.end() || !source->second.seen.covers(key)) continue;
-    const auto entry = source->second.names.find(key);
-    if (entry == source->second.names.end()) {
+  said_.clear();
+  for (auto& [node, source] : sources_) {
+    NameEntry* const next = source.next();
+    const bool has_named = next != nullptr && next->key == key;
+    if (has_named) ++source.passed;
+    if (!ring_.is_replica(range, node)) continue;
+    if (has_named) {
+      said_.push_back(next);
+    } else if (source.seen.covers(key)) {
       ++absent;
-      continue;
     }
-    candidate.value_bytes = std::max(candidate.value_bytes, entry->second.value_bytes);
-    if (entry->second.kind != NameKind::faulty) votes.push_back(&entry->second);
   }
-  ++counters_.names;
-  const auto agreed = std::ranges::find_if(votes, [&](const NameEntry* vote) {
-    return std::ranges::count_if(votes, [&](const NameEntry* other) {
-             return other->ballot == vote->ballot && other->kind == vote->kind;
-           }) >= static_cast<std::ptrdiff_t>(majority);
+  return decide(std::move(key), absent, ring_.replicas_of(range).size() / 2 + 1);
+}
+
+// As a GET decides (rule 6): a majority that reports one ballot, or that has no record at all.
+std::optional<Candidate> ListMerge::decide(Bytes key, std::size_t absent, std::size_t majority) {
+  const auto votes_as = [](const NameEntry* vote) {
+    return [vote](const NameEntry* other) {
+      return other->kind != NameKind::faulty && other->kind == vote->kind &&
+             other->ballot == vote->ballot;
+    };
+  };
+  const auto agreed = std::ranges::find_if(said_, [&](const NameEntry* vote) {
+    return std::cmp_greater_equal(std::ranges::count_if(said_, votes_as(vote)), majority);
   });
-  const bool found = agreed != votes.end();
-  if (absent >= majority || (found && (*agreed)->kind == NameKind::tombstone)) {
-    ++counters_.agreed;
-    return std::nullopt;
+  const bool found = agreed != said_.end();
+  ++counters_.names;
+  ++(found || absent >= majority ? counters_.agreed : counters_.undecided);
+  if (absent >= majority || (found && (*agreed)->kind == NameKind::tombstone)) return std::nullopt;
+  Candidate candidate;
+  candidate.key = std::move(key);
+  if (!found) {
+    for (const NameEntry* name : said_) {
+      candidate.value_bytes = std::max(candidate.value_bytes, name->value_bytes);
+    }
+    return candidate;
   }
-  candidate.key = key;
-  if (found) {
-    ++counters_.agreed;
-    candidate.agreed = true;
-    candidate.version = (*agreed)->operation;
-    candidate.value_bytes = (*agreed)->value_bytes;
-  } else {
-    ++counters_.undecided;
+  candidate.agreed = true;
+  candidate.version = (*agreed)->operation;
+  candidate.value_bytes = (*agreed)->value_bytes;
+  candidate.expires_at_ms = (*agreed)->expires_at_ms;
+  for (NameEntry* name : said_) {
+    if (name->value && votes_as(*agreed)(name)) candidate.value = std::move(name->value);
   }
   return candidate;
 }
@@ -194,7 +208,7 @@ std::string ListMerge::what_is_missing() const {
 
 std::size_t ListMerge::names_kept() const noexcept {
   std::size_t count = 0;
-  for (const auto& [node, source] : sources_) count += source.names.size();
+  for (const auto& [node, source] : sources_) count += source.page.size() - source.passed;
   return count;
 }
 
@@ -202,9 +216,10 @@ void ListMerge::check_invariants() const {
   GREY_CHECK(frontier() >= position_);
   for (const auto& [node, source] : sources_) {
     GREY_CHECK(!(source.awaited && source.lost));
-    if (source.names.empty()) continue;
-    GREY_CHECK(!position_.covers(source.names.begin()->first));
-    GREY_CHECK(source.seen.covers(source.names.rbegin()->first));
+    if (source.passed == source.page.size()) continue;
+    GREY_CHECK(!source.awaited);
+    GREY_CHECK(!position_.covers(source.page[source.passed].key));
+    GREY_CHECK(source.seen.covers(source.page.back().key));
   }
 }
 

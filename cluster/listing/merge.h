@@ -41,11 +41,13 @@ struct SeenTo {
 /// A name that may be a key's.
 struct Candidate {
   Bytes key;
-  /// The key holds a value that a majority has accepted under one ballot, written by `version`. If
-  /// false, whether it does has to be found out by a read of the register.
+  /// A majority has accepted a value under one ballot, written by `version`. If false, whether the
+  /// key holds one has to be found out by a read of the register.
   bool agreed = false;
   OperationId version;
-  std::uint64_t value_bytes = 0;  // as far as the replicas said; a hint if it is not agreed
+  std::uint64_t value_bytes = 0;    // as far as the replicas said; a hint if it is not agreed
+  std::uint64_t expires_at_ms = 0;  // of the agreed value; 0: never
+  std::optional<Bytes> value;       // the agreed one, if it has come along
 };
 
 struct MergeCounters {
@@ -59,12 +61,12 @@ class ListMerge {
   /// `ring` and `sets`, of that ring, outlive the merge. Begins after `after`.
   ListMerge(const Ring& ring, const ReplicaSets& sets, Bytes tenant, std::optional<Bytes> after);
 
-  /// `node` takes part: it is to be asked. Before anything else is done.
+  /// `node` takes part: it is to be asked, from the position on.
   void add_node(NodeId node);
 
   /// Nodes whose names are needed to go on, and that have not been asked for them yet.
   std::vector<NodeId> to_ask() const;
-  /// From where `node` is to be asked; it counts as asked from now on.
+  /// From where `node`, one of those, is to be asked; it counts as asked from now on.
   std::optional<Bytes> ask(NodeId node);
   /// Its answer; dropped unless it is awaited.
   void on_page(NodeId node, NamePage page);
@@ -96,21 +98,27 @@ class ListMerge {
  private:
   struct Source {
     SeenTo seen;
-    std::map<Bytes, NameEntry> names;  // beyond the position
+    std::vector<NameEntry> page;
+    std::size_t passed = 0;  // those after them are beyond the position
     bool awaited = false;
     bool lost = false;
+
+    NameEntry* next() noexcept { return passed < page.size() ? &page[passed] : nullptr; }
   };
 
   SeenTo frontier() const;
   SeenTo target() const;
   bool is_out(NodeId node) const;
-  std::optional<Candidate> decide(const Bytes& key);
+  NameEntry* least_name();
+  std::optional<Candidate> take(Bytes key);
+  std::optional<Candidate> decide(Bytes key, std::size_t absent, std::size_t majority);
 
   const Ring& ring_;
   const ReplicaSets& sets_;
   const Bytes tenant_;
   std::map<NodeId, Source> sources_;
   SeenTo position_;
+  std::vector<NameEntry*> said_;  // of the name that is being decided, by its replicas
   MergeCounters counters_;
 };
 

@@ -28,6 +28,8 @@ NameEntry entry_of(Bytes key, NameKind kind, std::uint64_t round) {
   return {std::move(key), kind, {1, round, 1, 1, 1}, {{1, 1}, round}, 10 * round};
 }
 
+Bytes value_of(const NameEntry& entry) { return entry.key + std::to_string(entry.ballot.round); }
+
 /// What every node holds, and how it would answer.
 class Cluster {
  public:
@@ -73,6 +75,9 @@ class Cluster {
     const auto& names = held.at(node);
     auto at = after ? names.upper_bound(*after) : names.begin();
     while (at != names.end() && page.entries.size() < most) page.entries.push_back((at++)->second);
+    for (NameEntry& entry : page.entries) {
+      if (entry.kind == NameKind::value && random_.chance(0.4)) entry.value = value_of(entry);
+    }
     if (at != names.end()) {
       page.seen_to = page.entries.back().key;
     } else if (random_.chance(0.2) && (!after || *after < "zz")) {
@@ -177,6 +182,10 @@ void check_against_the_truth(const Listing& listing) {
       EXPECT_TRUE(exists) << key;
       EXPECT_EQ(found->second.version, truth->operation) << key;
     }
+    if (found != listed.end() && found->second.value) {
+      ASSERT_TRUE(agreed) << key;
+      EXPECT_EQ(found->second.value, value_of(*truth));
+    }
     if (listing.lost > 0 || listing.late_chance > 0) continue;
     // Who has heard everybody decides everything that can be decided.
     EXPECT_EQ(agreed, exists) << key;
@@ -187,7 +196,7 @@ void check_against_the_truth(const Listing& listing) {
 }
 
 TEST(ListMerge, AgreesWithAnOracleOnRandomClusters) {
-  std::size_t ended = 0, stuck = 0, agreed = 0, undecided = 0;
+  std::size_t ended = 0, stuck = 0, agreed = 0, undecided = 0, values = 0;
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Random random(seed);
@@ -201,6 +210,8 @@ TEST(ListMerge, AgreesWithAnOracleOnRandomClusters) {
     ended += listing.merge.at_end() ? 1 : 0;
     stuck += listing.merge.is_stuck() ? 1 : 0;
     agreed += listing.merge.counters().agreed;
+    values +=
+        std::ranges::count_if(listing.out, [](const Candidate& c) { return c.value.has_value(); });
     undecided += listing.merge.counters().undecided;
     EXPECT_TRUE(listing.lost > 0 || listing.merge.at_end());
   }
@@ -208,6 +219,7 @@ TEST(ListMerge, AgreesWithAnOracleOnRandomClusters) {
   EXPECT_GT(stuck, 100u);
   EXPECT_GT(agreed, 1000u);
   EXPECT_GT(undecided, 1000u);
+  EXPECT_GT(values, 1000u);
 }
 
 struct ThreeNodes {

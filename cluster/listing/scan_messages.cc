@@ -1,6 +1,7 @@
 #include "cluster/listing/scan_messages.h"
 
 #include <algorithm>
+#include <limits>
 
 #include "base/endian.h"
 #include "cluster/register/record_codec.h"
@@ -15,9 +16,10 @@ namespace {
 using msgpack::Reader;
 using msgpack::Writer;
 
-// request: [[epoch, tenant, prefix, after or nil, names_max, bytes_max]]
+// request: [[epoch, tenant, prefix, after or nil, names_max, bytes_max, values_for]]
 // answer:  [[epoch, seen_to or nil, [name…]]]
-// name:    [key, kind, ballot, client id, sequence, value_bytes]
+// name:    [key, kind, ballot, client id, sequence, value_bytes, expires_at_ms, value]
+// Those that there must be; earlier versions know no others.
 constexpr std::uint32_t request_fields = 6;
 constexpr std::uint32_t answer_fields = 3;
 constexpr std::uint32_t name_fields = 6;
@@ -46,11 +48,16 @@ void write_bound(Writer& out, const std::optional<Bytes>& bound) {
 void write_name(Writer& out, const NameEntry& entry, Bytes& scratch) {
   scratch.clear();
   append_ballot(scratch, entry.ballot);
-  out.array(name_fields).bin(entry.key).uint(static_cast<std::uint64_t>(entry.kind)).bin(scratch);
+  // Who knows nothing of expires_at_ms must not take it for a value that stays (rule 19).
+  const NameKind kind = entry.expires_at_ms != 0 ? NameKind::faulty : entry.kind;
+  const std::uint32_t more = entry.value ? 2 : entry.expires_at_ms != 0 ? 1 : 0;
+  out.array(name_fields + more).bin(entry.key).uint(static_cast<std::uint64_t>(kind)).bin(scratch);
   char id[16];
   store_be(id, entry.operation.client.high);
   store_be(id + 8, entry.operation.client.low);
   out.bin({id, sizeof id}).uint(entry.operation.sequence).uint(entry.value_bytes);
+  if (more > 0) out.uint(entry.expires_at_ms);
+  if (more > 1) out.bin(*entry.value);
 }
 
 NameEntry read_name(Reader& in) {
@@ -64,11 +71,20 @@ NameEntry read_name(Reader& in) {
   const ByteView id = in.read_bin_exactly(16);
   entry.operation.sequence = in.read_uint();
   entry.value_bytes = in.read_uint();
+  if (fields > name_fields) entry.expires_at_ms = in.read_uint();
+  if (fields > name_fields + 1) entry.value = read_bound(in, scan_limit::value_bytes_max);
+  if (entry.expires_at_ms != 0) {
+    if (entry.kind != NameKind::faulty) in.reject();
+    entry.kind = NameKind::value;
+  }
+  if (entry.value && (entry.kind != NameKind::value || entry.value->size() != entry.value_bytes)) {
+    in.reject();
+  }
   if (!in.ok()) return entry;
   (void)take_ballot(ballot, entry.ballot);
   entry.operation.client = {load_be<std::uint64_t>(id.data()),
                             load_be<std::uint64_t>(id.data() + 8)};
-  in.skip_rest(fields, name_fields);
+  in.skip_rest(fields, std::min(fields, name_fields + 2));
   return entry;
 }
 
@@ -89,10 +105,10 @@ bool is_within(const NamePage& page, const ScanRequest& request) {
 
 void encode_scan_request(const ScanRequest& request, Bytes& body) {
   Writer out(body);
-  out.array(1).array(request_fields).uint(request.epoch);
+  out.array(1).array(request_fields + 1).uint(request.epoch);
   out.bin(request.tenant).bin(request.prefix);
   write_bound(out, request.after);
-  out.uint(request.names_max).uint(request.bytes_max);
+  out.uint(request.names_max).uint(request.bytes_max).uint(request.values_for);
 }
 
 Result<ScanRequest> decode_scan_request(ByteView body, const protocol::DataLimits& limits) {
@@ -106,7 +122,10 @@ Result<ScanRequest> decode_scan_request(ByteView body, const protocol::DataLimit
   request.after = read_bound(in, limits.key_bytes_max);
   const std::uint64_t names = in.read_uint();
   const std::uint64_t bytes = in.read_uint();
-  in.skip_rest(fields, request_fields);
+  if (fields > request_fields) {
+    request.values_for = static_cast<NodeId>(in.read_uint(std::numeric_limits<NodeId>::max()));
+  }
+  in.skip_rest(fields, std::min(fields, request_fields + 1));
   in.skip_rest(parts, 1);
   if (request.tenant.empty()) in.reject();
   if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_request, "malformed scan request");
@@ -117,6 +136,9 @@ Result<ScanRequest> decode_scan_request(ByteView body, const protocol::DataLimit
 }
 
 void encode_scan_answer(const NamePage& page, Bytes& body) {
+  std::size_t bytes = body.size();
+  for (const NameEntry& entry : page.entries) bytes += answer_bytes_of(entry);
+  body.reserve(bytes);
   Writer out(body);
   out.array(1).array(answer_fields).uint(page.epoch);
   write_bound(out, page.seen_to);
@@ -134,6 +156,7 @@ Result<NamePage> decode_scan_answer(ByteView body, const ScanRequest& request) {
   page.seen_to = read_bound(in, protocol::limit::key_bytes);
   const std::uint32_t names = in.read_array();
   if (names > request.names_max) in.reject();
+  if (in.ok()) page.entries.reserve(names);
   for (std::uint32_t i = 0; i < names && in.ok(); ++i) page.entries.push_back(read_name(in));
   in.skip_rest(fields, answer_fields);
   in.skip_rest(parts, 1);

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "protocol/msgpack_reader.h"
+#include "protocol/msgpack_writer.h"
+
 namespace grey::cluster {
 namespace {
 
@@ -13,7 +16,8 @@ ScanRequest sample_request() {
           .prefix = "k",
           .after = "k1",
           .names_max = 10,
-          .bytes_max = 20'000};
+          .bytes_max = 20'000,
+          .values_for = 7};
 }
 
 NameEntry entry(Bytes key, NameKind kind = NameKind::value) {
@@ -40,7 +44,16 @@ TEST(ScanMessages, ARequestSurvivesTheWire) {
     EXPECT_EQ(out->after, request.after);
     EXPECT_EQ(out->names_max, 10u);
     EXPECT_EQ(out->bytes_max, 20'000u);
+    EXPECT_EQ(out->values_for, 7u);
   }
+}
+
+TEST(ScanMessages, ARequestOfAnEarlierVersionWantsNoValues) {
+  Bytes body;
+  msgpack::Writer(body).array(1).array(6).uint(3).bin("shop").bin("k").nil().uint(10).uint(20'000);
+  const auto out = decode_scan_request(body, limits);
+  ASSERT_TRUE(out.has_value());
+  EXPECT_EQ(out->values_for, 0u);
 }
 
 TEST(ScanMessages, LimitsAreBroughtIntoBounds) {
@@ -95,6 +108,45 @@ TEST(ScanMessages, AnAnswerSurvivesTheWire) {
   EXPECT_FALSE(out->seen_to);
 }
 
+TEST(ScanMessages, ValuesAndTheirExpiriesSurviveTheWire) {
+  NamePage page{4, {}, {entry("k2"), entry("k3"), entry("k4")}};
+  page.entries[0].value = page.entries[1].value = "nine long";
+  page.entries[1].expires_at_ms = page.entries[2].expires_at_ms = 77;
+  const auto out = decode_scan_answer(bytes_of(page), sample_request());
+  ASSERT_TRUE(out.has_value());
+  EXPECT_EQ(out->entries, page.entries);
+}
+
+TEST(ScanMessages, ToAnEarlierVersionAValueThatExpiresHasNoVote) {
+  NamePage page{4, {}, {entry("k2")}};
+  page.entries[0].expires_at_ms = 77;
+  const Bytes body = bytes_of(page);
+  msgpack::Reader in(body, {.depth_max = 6, .elements_max = 64, .bin_bytes_max = 64});
+  in.read_array();
+  in.read_array();
+  in.read_uint();
+  ASSERT_TRUE(in.try_nil());
+  in.read_array();
+  in.read_array();
+  ASSERT_EQ(in.read_bin(), "k2");
+  EXPECT_EQ(in.read_uint(), std::to_underlying(NameKind::faulty));
+}
+
+TEST(ScanMessages, AValueThatCannotBeTheNamesIsRefused) {
+  const auto refused = [](NameKind kind, std::size_t told_bytes, std::size_t bytes) {
+    NamePage page{4, {}, {entry("k2", kind)}};
+    page.entries[0].value_bytes = told_bytes;
+    page.entries[0].value = Bytes(bytes, 'v');
+    return !decode_scan_answer(bytes_of(page), sample_request());
+  };
+  constexpr std::size_t most = scan_limit::value_bytes_max;
+  EXPECT_FALSE(refused(NameKind::value, most, most));
+  EXPECT_TRUE(refused(NameKind::value, most + 1, most + 1));
+  EXPECT_TRUE(refused(NameKind::value, 4, 3));
+  EXPECT_TRUE(refused(NameKind::tombstone, 3, 3));
+  EXPECT_TRUE(refused(NameKind::faulty, 3, 3));
+}
+
 TEST(ScanMessages, AnAnswerThatDoesNotFitItsRequestIsRefused) {
   const auto refused = [](NamePage page) {
     const auto out = decode_scan_answer(bytes_of(page), sample_request());
@@ -140,6 +192,9 @@ TEST(ScanMessages, TheOverheadThatPagesAreCutByIsEnough) {
   const std::size_t one = bytes_of({1, {}, {largest}}).size();
   EXPECT_LE(one - empty, largest.key.size() + scan_limit::name_overhead_bytes);
   EXPECT_LE(one, scan_limit::bytes_min);
+  largest.expires_at_ms = ~0ull;
+  largest.value = Bytes(scan_limit::value_bytes_max, 'v');
+  EXPECT_LE(bytes_of({1, {}, {largest}}).size() - empty, answer_bytes_of(largest));
 }
 
 }  // namespace

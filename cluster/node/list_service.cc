@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "cluster/listing/scan_messages.h"
 #include "cluster/node/peer_messages.h"
 #include "cluster/node/retry_after.h"
@@ -13,6 +14,8 @@
 namespace grey::cluster {
 
 namespace {
+
+using flowcontrol::Pool;
 
 constexpr std::uint32_t scan_answer_overhead_bytes = 16u << 10;
 
@@ -28,13 +31,14 @@ ListService::ListService(ShardRouter& router, const StoreNode& store, PeerLinks&
       budget_(budget),
       figures_(figures),
       data_limits_(data_limits),
-      limits_(ListingLimits::within(budget.limit(flowcontrol::Pool::state))),
+      limits_(ListingLimits::within(budget.limit(Pool::state))),
       sets_(store.ring()) {}
 
 ListService::~ListService() { shut_down(); }
 
 void ListService::shut_down() {
   alive_.reset();
+  waiting_.clear();
   auto dropped = std::exchange(running_, {});
   for (auto& [id, running] : dropped) executor_.cancel(running.timer);
 }
@@ -53,16 +57,11 @@ void ListService::on_request(const rpc::IncomingRequest& request, rpc::Responder
     return;
   }
   ++counters_.listings;
-  // Half is left to other work.
-  using flowcontrol::Pool;
-  flowcontrol::Reservation memory(budget_, Pool::state, limits_.listing_bytes(),
-                                  budget_.limit(Pool::state) / 2);
-  if (!alive_ || !memory.is_held() || running_.size() >= limits_.listings_max) {
-    ++counters_.refused;
-    figures_.note_listing(ErrorCode::overloaded, {});
-    (void)responder.refuse(ErrorCode::overloaded, "too many listings are under way",
-                           overloaded_retry_after_ms);
-    return;
+  // While it waits it keeps its prefix and its place, beside what any request may.
+  flowcontrol::Reservation memory(budget_, Pool::state, request.body.size(),
+                                  budget_.limit(Pool::state) / 4);
+  if (!alive_ || !memory.is_held() || waiting_.size() >= limits_.waiting_max) {
+    return refuse(responder);
   }
   ListingRequest page;
   page.tenant = Bytes(request.tenant);
@@ -81,7 +80,47 @@ void ListService::on_request(const rpc::IncomingRequest& request, rpc::Responder
   running.began = executor_.now();
   running.listing = std::make_unique<Listing>(id, std::move(page), store_.ring(), sets_, limits_,
                                               static_cast<ListingEnvironment&>(*this), counters_);
-  tell(id, [](Listing& listing) { return listing.start(); });
+  waiting_.insert(id);
+  start_waiting();
+  if (!waiting_.contains(id)) return;
+  // Its client should have time left to ask another node.
+  const Duration wait = std::min(limits_.wait_max, (request.deadline - running.began) / 2);
+  running.timer = executor_.schedule_at(running.began + wait, [this, id] {
+    running_.at(id).timer = 0;
+    turn_away(id);
+  });
+}
+
+void ListService::refuse(rpc::Responder& responder) {
+  ++counters_.refused;
+  figures_.note_listing(ErrorCode::overloaded, {});
+  (void)responder.refuse(ErrorCode::overloaded, "too many listings are under way",
+                         overloaded_retry_after_ms);
+}
+
+void ListService::start_waiting() {
+  while (!waiting_.empty() && under_way() < limits_.listings_max) {
+    const std::uint64_t id = *waiting_.begin();
+    // Half is left to other work.
+    flowcontrol::Reservation memory(budget_, Pool::state, limits_.listing_bytes(),
+                                    budget_.limit(Pool::state) / 2);
+    if (memory.is_held()) {
+      waiting_.erase(id);
+      running_.at(id).memory = std::move(memory);
+      pass_on(id, [](Listing& listing) { return listing.start(); });
+    } else if (under_way() == 0) {
+      turn_away(id);  // other work has the memory, and will not tell when it is free
+    } else {
+      return;
+    }
+  }
+}
+
+void ListService::turn_away(std::uint64_t listing) {
+  waiting_.erase(listing);
+  auto node = running_.extract(listing);
+  executor_.cancel(node.mapped().timer);
+  refuse(node.mapped().responder);
 }
 
 void ListService::on_scan_request(const rpc::IncomingRequest& request, rpc::Responder responder) {
@@ -104,6 +143,12 @@ void ListService::on_scan_request(const rpc::IncomingRequest& request, rpc::Resp
 
 template <typename Event>
 void ListService::tell(std::uint64_t listing, Event event) {
+  pass_on(listing, std::move(event));
+  start_waiting();
+}
+
+template <typename Event>
+void ListService::pass_on(std::uint64_t listing, Event event) {
   const auto found = running_.find(listing);
   if (found == running_.end()) return;
   Running& running = found->second;
@@ -133,7 +178,7 @@ void ListService::answer(const ListingResult& result, rpc::Responder& responder)
   reply.entries.reserve(result.keys.size());
   for (const ListedKey& key : result.keys) {
     protocol::ListEntry entry{key.key, key.version, std::nullopt};
-    if (key.value) entry.value = key.value->view();
+    if (key.value) entry.value = *key.value;
     reply.entries.push_back(entry);
   }
   if (result.continuation) reply.continuation = *result.continuation;
@@ -142,11 +187,15 @@ void ListService::answer(const ListingResult& result, rpc::Responder& responder)
   (void)responder.answer({body, {}});
 }
 
+// Each node prefers the one after it, so that none is asked by all.
 std::vector<NodeId> ListService::nodes_up() const {
+  const NodeId self = store_.self();
   std::vector<NodeId> up;
   for (const TopologyNode& node : store_.ring().topology().nodes) {
-    if (node.id == store_.self() || links_.is_connected(node.id)) up.push_back(node.id);
+    if (node.id == self || links_.is_connected(node.id)) up.push_back(node.id);
   }
+  std::ranges::rotate(up, std::ranges::find(up, self));
+  std::stable_partition(up.begin() + 1, up.end(), [&](NodeId id) { return links_.reachable(id); });
   return up;
 }
 
@@ -225,6 +274,9 @@ void ListService::wake_at(std::uint64_t listing, MonotonicTime at) {
 }
 
 void ListService::check_invariants() const {
+  GREY_CHECK(under_way() <= limits_.listings_max);
+  GREY_CHECK(waiting_.empty() || under_way() > 0);  // whose end starts them
+  for (const std::uint64_t id : waiting_) GREY_CHECK(running_.at(id).timer != 0);
   for (const auto& [id, running] : running_) running.listing->check_invariants();
 }
 

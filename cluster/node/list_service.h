@@ -1,11 +1,13 @@
 // Answers LIST: runs the listings that clients ask for, over this node's store and its links, and
-// turns what becomes of them into replies.
+// turns what becomes of them into replies. Few run at once; others wait for a moment, in their
+// order.
 //
 // Thread-safety: loop's thread only.
 #pragma once
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "cluster/node/listing.h"
 #include "cluster/node/operation_figures.h"
@@ -38,7 +40,8 @@ class ListService final : private ListingEnvironment {
   void shut_down();
 
   const ListingCounters& counters() const noexcept { return counters_; }
-  std::size_t under_way() const noexcept { return running_.size(); }
+  std::size_t under_way() const noexcept { return running_.size() - waiting_.size(); }
+  std::size_t waiting() const noexcept { return waiting_.size(); }
   void check_invariants() const;
 
  private:
@@ -52,6 +55,7 @@ class ListService final : private ListingEnvironment {
 
   // ListingEnvironment
   MonotonicTime now() const override { return executor_.now(); }
+  std::uint64_t unix_time_ms() const override { return store_.unix_time_ms(); }
   std::vector<NodeId> nodes_up() const override;
   void scan(std::uint64_t listing, NodeId node, const ScanRequest& request,
             MonotonicTime deadline) override;
@@ -59,6 +63,11 @@ class ListService final : private ListingEnvironment {
             MonotonicTime deadline) override;
   void wake_at(std::uint64_t listing, MonotonicTime at) override;
 
+  void refuse(rpc::Responder& responder);
+  void start_waiting();
+  void turn_away(std::uint64_t listing);
+  template <typename Event>
+  void pass_on(std::uint64_t listing, Event event);
   template <typename Event>
   void tell(std::uint64_t listing, Event event);
   void on_scan_answer(std::uint64_t listing, NodeId node, const ScanRequest& request,
@@ -77,6 +86,7 @@ class ListService final : private ListingEnvironment {
   const ReplicaSets sets_;
   std::uint64_t next_id_ = 1;
   std::map<std::uint64_t, Running> running_;
+  std::set<std::uint64_t> waiting_;  // of those: not started yet
   ListingCounters counters_;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 };

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <map>
 #include <optional>
 
@@ -33,6 +34,21 @@ struct ListWorld : NodeWorld {
     ASSERT_TRUE(run_until_ended());
     for (const Ended& end : ended) ASSERT_EQ(end.code, ErrorCode::ok);
   }
+  void put_value(rpc::Channel& channel, const std::string& key, const Bytes& value,
+                 std::uint64_t ttl_ms = 0) {
+    protocol::PutRequest request{.key = key,
+                                 .operation = {{7, 7}, ++sequence},
+                                 .window = {topology.epoch, {}, 1u << 20},
+                                 .value = value};
+    request.terms.ttl_ms = ttl_ms;
+    Bytes head;
+    protocol::encode_head(request, head);
+    Ended ended;
+    call(channel, protocol::method::put, head, SharedBytes(value), &ended);
+    ASSERT_TRUE(run_until_ended());
+    ASSERT_EQ(ended.code, ErrorCode::ok);
+  }
+  const ListingCounters& counters(NodeId node) { return process(node).node().lists().counters(); }
   static std::string key_of(const std::string& prefix, int number) {
     return prefix + std::to_string(1000 + number).substr(1);
   }
@@ -137,6 +153,18 @@ TEST(ListService, RemovedKeysAreNotListedAndWrittenAgainTheyAre) {
   EXPECT_TRUE(all.keys.contains("k003"));
 }
 
+TEST(ListService, ManyTombstonesArePassedInFewRounds) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  w.fill(*client, "k", 900);
+  for (int i = 0; i < 899; ++i) w.remove(*client, ListWorld::key_of("k", i), nullptr);
+  ASSERT_TRUE(w.run_until_ended());
+  w.world.run_for(100ms);
+  EXPECT_EQ(w.list(*client, {.keys_max = 1}).in_order, std::vector<Bytes>{"k899"});
+  EXPECT_LE(w.counters(1).scans, 2 * 6u);
+}
+
 TEST(ListService, ValuesComeIfTheyAreAskedFor) {
   ListWorld w;
   ASSERT_TRUE(w.start());
@@ -146,6 +174,112 @@ TEST(ListService, ValuesComeIfTheyAreAskedFor) {
   ASSERT_EQ(page.keys.size(), 50u);
   for (const auto& [key, value] : page.keys) EXPECT_EQ(value, "value of " + key);
   EXPECT_FALSE(page.continuation);
+}
+
+TEST(ListService, SmallValuesNeedNoReadsOfTheirOwn) {
+  for (const std::size_t nodes : {1, 3, 6}) {
+    ListWorld w(1, {}, {}, nodes);
+    ASSERT_TRUE(w.start());
+    auto client = w.client_of(1);
+    w.fill(*client, "k", 200);
+    const Bytes large(scan_limit::value_bytes_max + 1, 'v');
+    w.put_value(*client, "k100", large);
+    w.world.run_for(100ms);
+    const Listed page = w.list(*client, {.prefix = "k", .after = {}, .with_values = true});
+    ASSERT_EQ(page.keys.size(), 200u);
+    for (const auto& [key, value] : page.keys) {
+      EXPECT_EQ(value, key == "k100" ? large : "value of " + key);
+    }
+    EXPECT_EQ(w.counters(1).reads, 1u) << nodes << " nodes";
+  }
+}
+
+TEST(ListService, ValuesOfMoreThanOneScanComeWhole) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  const auto value_of = [](const Bytes& key) { return key + Bytes(3000, 'v'); };
+  for (int i = 0; i < 150; ++i) {
+    w.put_value(*client, ListWorld::key_of("k", i), value_of(ListWorld::key_of("k", i)));
+  }
+  w.world.run_for(100ms);
+  const Listed page = w.list(*client, {.prefix = "k", .after = {}, .with_values = true});
+  ASSERT_EQ(page.keys.size(), 150u);
+  for (const auto& [key, value] : page.keys) EXPECT_EQ(value, value_of(key));
+  EXPECT_GT(w.counters(1).scans, 3u);
+  EXPECT_EQ(w.counters(1).reads, 0u);
+}
+
+TEST(ListService, RecordsInMemoryAreNotReadFromTheEngineAndOthersAre) {
+  ListWorld w(1, {}, {}, 1);
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  w.fill(*client, "k", 100);
+  const auto gets_of_a_listing = [&] {
+    const auto gets = [&] { return w.process(1).engine().counters().gets; };
+    const std::uint64_t before = gets();
+    const Listed page = w.list(*client, {.prefix = "k", .after = {}, .with_values = true});
+    EXPECT_EQ(page.keys.size(), 100u);
+    for (const auto& [key, value] : page.keys) EXPECT_EQ(value, "value of " + key);
+    return gets() - before;
+  };
+  EXPECT_EQ(gets_of_a_listing(), 0u);
+  w.process(1).kill();
+  ASSERT_TRUE(w.start());
+  client = w.client_of(1, 51);
+  for (int i = 0; i < 100; i += 4) w.get(*client, ListWorld::key_of("k", i), nullptr);
+  ASSERT_TRUE(w.run_until_ended());
+  w.world.run_for(1s);
+  EXPECT_EQ(gets_of_a_listing(), 75u);
+}
+
+TEST(ListService, AValueThatExpiresIsReadOnlyOnceItHas) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  w.put_value(*client, "early", "one", 2000);
+  w.put_value(*client, "late", "two", 60'000);
+  w.world.run_for(100ms);
+  Listed page = w.list(*client, {.with_values = true});
+  EXPECT_EQ(page.keys, (decltype(page.keys){{"early", "one"}, {"late", "two"}}));
+  EXPECT_EQ(w.counters(1).reads, 0u);
+  w.world.run_for(2s);
+  page = w.list(*client, {});
+  EXPECT_EQ(page.in_order, std::vector<Bytes>{"late"});
+  EXPECT_EQ(w.process(1).node().store().coordinator().counters().expiry_writes, 1u);
+}
+
+TEST(ListService, AMajorityIsAskedAndTheThirdInPlaceOfOneThatIsSilent) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(3);
+  w.fill(*client, "k", 10);
+  w.world.run_for(100ms);
+  const auto scans_at = [&](NodeId id) {
+    return w.process(id).node().store().scanner().counters().scans;
+  };
+  EXPECT_EQ(w.list(*client, {}).in_order.size(), 10u);
+  EXPECT_EQ(scans_at(1), 1u);
+  EXPECT_EQ(scans_at(2), 0u);
+  w.process(1).pause();
+  const MonotonicTime before = w.world.now();
+  EXPECT_EQ(w.list(*client, {}).in_order.size(), 10u);
+  EXPECT_LT(w.world.now() - before, 2 * ListingLimits().settle_time);
+  EXPECT_EQ(scans_at(2), 1u);
+  w.process(1).resume();
+}
+
+TEST(ListService, TheThirdIsAskedAtOnceInPlaceOfOneThatCannotRead) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  w.fill(*client, "k", 10);
+  w.world.run_for(100ms);
+  w.process(2).disk().options().read_io_error_chance = 1;
+  const MonotonicTime before = w.world.now();
+  EXPECT_EQ(w.list(*client, {}).in_order.size(), 10u);
+  EXPECT_EQ(w.counters(1).scans_lost, 1u);
+  EXPECT_LT(w.world.now() - before, ListingLimits().settle_time);
 }
 
 TEST(ListService, APageEndsWhereItsAnswerIsFull) {
@@ -275,13 +409,50 @@ TEST(ListService, ItEndsByItsDeadline) {
   w.process(3).resume();
 }
 
-TEST(ListService, MoreListingsThanThereIsMemoryForAreOverloaded) {
+TEST(ListService, MoreListingsThanThereIsMemoryForWait) {
   ListWorld w;
   ASSERT_TRUE(w.start());
   auto client = w.client_of(1);
   w.fill(*client, "k", 10);
   std::vector<Listed> out(100);
-  for (Listed& one : out) w.start_list(*client, {.prefix = "k", .after = {}}, &one);
+  for (Listed& one : out) w.start_list(*client, {.prefix = "k", .after = {}}, &one, 16u << 10);
+  const ListService& lists = w.process(1).node().lists();
+  ASSERT_TRUE(w.world.run_until([&] { return lists.waiting() > 0; }, 1s));
+  lists.check_invariants();
+  ASSERT_TRUE(w.run_until_ended());
+  for (const Listed& one : out) EXPECT_EQ(one.in_order.size(), 10u) << one.detail;
+  EXPECT_EQ(lists.under_way() + lists.waiting(), 0u);
+}
+
+TEST(ListService, ListingsThatWaitKeepNoOtherWorkOut) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  const std::array clients = {w.client_of(1), w.client_of(1, 51)};  // one may not ask so much
+  w.process(2).pause();
+  w.process(3).pause();
+  std::vector<Listed> out(ListingLimits().waiting_max + 100);
+  for (std::size_t i = 0; i < out.size(); ++i) w.start_list(*clients[i % 2], {}, &out[i], 5000, 2s);
+  w.world.run_for(100ms);
+  const Node& node = w.process(1).node();
+  EXPECT_EQ(node.lists().waiting(), ListingLimits().waiting_max);
+  EXPECT_EQ(node.admission().waiting(), 0u);
+  w.process(2).resume();
+  w.process(3).resume();
+  ASSERT_TRUE(w.run_until_ended());
+}
+
+TEST(ListService, ListingsThatWaitForLongAreOverloaded) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  w.fill(*client, "k", 10);
+  w.process(2).pause();
+  w.process(3).pause();
+  std::vector<Listed> out(100);
+  for (Listed& one : out) w.start_list(*client, {.prefix = "k", .after = {}}, &one, 16u << 10);
+  w.world.run_for(ListingLimits().wait_max + 50ms);
+  w.process(2).resume();
+  w.process(3).resume();
   ASSERT_TRUE(w.run_until_ended());
   const auto overloaded = std::ranges::count(out, ErrorCode::overloaded, &Listed::code);
   const auto ok = std::ranges::count(out, ErrorCode::ok, &Listed::code);

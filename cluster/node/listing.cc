@@ -36,8 +36,13 @@ Listing::Listing(std::uint64_t id, ListingRequest request, const Ring& ring,
   give_up_ = request_.deadline - std::min(reserve_max, time / 8);
 }
 
+// Where every node holds everything a majority of them will do. Elsewhere each has values that no
+// other one sends.
 bool Listing::start() {
-  for (const NodeId node : environment_.nodes_up()) merge_.add_node(node);
+  up_ = environment_.nodes_up();
+  taking_part_ = up_.size();
+  if (sets_.sets().size() == 1) taking_part_ = std::min(taking_part_, sets_.sets()[0].majority());
+  for (std::size_t i = 0; i < taking_part_; ++i) merge_.add_node(up_[i]);
   environment_.wake_at(id_, give_up_);
   return step();
 }
@@ -50,6 +55,7 @@ bool Listing::on_names(NodeId node, Result<NamePage> names) {
     ++counters_.scans_lost;
     last_error_ = std::move(names.error());
     merge_.on_lost(node);
+    call_in_spared();
   }
   return step();
 }
@@ -63,7 +69,7 @@ bool Listing::on_read(std::uint64_t row, OperationResult result) {
   if (result.error == ErrorCode::ok) {
     read.state = RowState::present;
     read.version = result.record.operation;
-    if (request_.with_values) read.value = std::move(result.record.value);
+    if (request_.with_values) read.value = result.record.value.view();
     read.value_bytes = read.value.size();
   } else if (result.error == ErrorCode::not_found) {
     read.state = RowState::absent;
@@ -86,6 +92,7 @@ bool Listing::on_timer() {
   if (settle_at_ && now >= *settle_at_) {
     settle_at_.reset();
     fresh_.clear();
+    call_in_spared();
   }
   return step();
 }
@@ -128,10 +135,12 @@ bool Listing::take_settled() {
       }
       bytes_ += size;
       if (request_.with_values) read_bytes_ -= row.value_bytes;
-      ListedKey& listed = result_.keys.emplace_back(row.key, row.version, std::nullopt);
+      ListedKey& listed = result_.keys.emplace_back(std::move(row.key), row.version);
       if (request_.with_values) listed.value = std::move(row.value);
+      passed_ = listed.key;
+    } else {
+      passed_ = std::move(row.key);
     }
-    passed_ = std::move(row.key);
     rows_.pop_front();
     ++first_row_;
   }
@@ -179,27 +188,35 @@ bool Listing::ask_for_names() {
     environment_.scan(id_, node, request,
                       std::min(give_up_, environment_.now() + limits_.scan_timeout));
   }
-  if (!merge_.can_advance()) return false;
-  if (fresh_.empty()) return true;
-  if (!settle_at_) {
+  const bool can_advance = merge_.can_advance();
+  if (can_advance && fresh_.empty()) return true;
+  if (!settle_at_ && (can_advance || taking_part_ < up_.size())) {
     settle_at_ = environment_.now() + limits_.settle_time;
     environment_.wake_at(id_, std::min(*settle_at_, give_up_));
   }
   return false;
 }
 
+void Listing::call_in_spared() {
+  for (; taking_part_ < up_.size(); ++taking_part_) merge_.add_node(up_[taking_part_]);
+}
+
 ScanRequest Listing::scan_request(NodeId node) {
   // Each node holds its share of the names, and replicas do not hold quite the same.
-  const std::size_t nodes = std::max<std::size_t>(environment_.nodes_up().size(), 1);
+  const std::size_t nodes = up_.size();
   const std::size_t copies = sets_.sets().front().nodes.size();
   const std::size_t wanted = request_.keys_max - result_.keys.size();
   ScanRequest scan;
   scan.tenant = request_.tenant;
   scan.prefix = request_.prefix;
   scan.after = merge_.ask(node);
-  scan.names_max = std::min(wanted * copies / nodes + wanted / 8 + 16, scan_limit::names_max);
+  // A round that was not enough has mostly met tombstones, and there may be many more.
+  const std::size_t names = (wanted * copies / nodes + wanted / 8 + 16)
+                            << std::min<std::size_t>(rounds_, 8);
+  scan.names_max = std::min(names, scan_limit::names_max);
   scan.bytes_max =
       std::clamp(limits_.scan_bytes_max / nodes, 2 * scan_limit::bytes_min, scan_limit::bytes_max);
+  if (request_.with_values) scan.values_for = up_.front();
   return scan;
 }
 
@@ -208,16 +225,26 @@ void Listing::take_names() {
   settle_at_.reset();
   fresh_.clear();
   const MergeCounters before = merge_.counters();
-  for (Candidate& candidate : merge_.advance()) {
-    Row row;
-    row.key = std::move(candidate.key);
-    row.version = candidate.version;
-    row.value_bytes = candidate.value_bytes;
-    if (candidate.agreed && !request_.with_values) row.state = RowState::present;
-    rows_.push_back(std::move(row));
-  }
+  const std::uint64_t unix_time_ms = environment_.unix_time_ms();
+  for (Candidate& candidate : merge_.advance()) add_row(std::move(candidate), unix_time_ms);
   counters_.names += merge_.counters().names - before.names;
   counters_.undecided += merge_.counters().undecided - before.undecided;
+}
+
+// Rule 19: what has expired is gone only once that is chosen, and a GET sees to it.
+void Listing::add_row(Candidate candidate, std::uint64_t unix_time_ms) {
+  Row& row = rows_.emplace_back();
+  row.key = std::move(candidate.key);
+  row.version = candidate.version;
+  row.value_bytes = candidate.value_bytes;
+  const bool is_expired = candidate.expires_at_ms != 0 && unix_time_ms >= candidate.expires_at_ms;
+  if (!candidate.agreed || is_expired) return;
+  if (request_.with_values) {
+    if (!candidate.value) return;
+    row.value = *std::move(candidate.value);
+    read_bytes_ += row.value_bytes;
+  }
+  row.state = RowState::present;
 }
 
 // ---- the end ----------------------------------------------------------------------------------

@@ -1,6 +1,7 @@
 // One page of a listing by prefix, from the request to the answer: asks the nodes for their names,
-// merges them, reads through the register what they do not agree on (and every value that is
-// wanted), and cuts the page at its limits. docs/register.md, "Listings", has the rule.
+// merges them, reads through the register what they do not agree on (and values that are wanted
+// and have not come along), and cuts the page at its limits. docs/register.md, "Listings", has the
+// rule.
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -17,12 +18,15 @@
 namespace grey::cluster {
 
 struct ListingLimits {
-  std::size_t listings_max = 32;            // under way at one node; further ones are overloaded
-  std::size_t page_bytes_max = 1u << 20;    // of keys and values; one key may be larger
+  std::size_t listings_max = 32;                       // under way at one node; further ones wait
+  std::size_t waiting_max = 1024;                      // further ones are overloaded
+  Duration wait_max = std::chrono::milliseconds(500);  // and so are those that have waited so long
+  std::size_t page_bytes_max = 1u << 20;               // of keys and values; one key may be larger
   std::size_t scan_bytes_max = 512u << 10;  // of names under way for one listing, from all nodes
   std::size_t reads_max = 64;               // under way for one listing
   std::size_t rounds_max = 32;              // of scans, after which a page ends where it is
-  /// How long a majority's names wait for those of the others, whose votes would save reads.
+  /// How long a majority's names wait for those of the others, whose votes would save reads;
+  /// and how long a bare majority is waited for before the others are asked, too.
   Duration settle_time = std::chrono::milliseconds(20);
   Duration scan_timeout = std::chrono::seconds(2);
 
@@ -46,7 +50,7 @@ struct ListingRequest {
 struct ListedKey {
   Bytes key;
   OperationId version;
-  std::optional<SharedBytes> value;  // if wanted
+  std::optional<Bytes> value = {};  // if wanted
 };
 
 /// How a page ended.
@@ -61,7 +65,9 @@ class ListingEnvironment {
  public:
   virtual ~ListingEnvironment() = default;
   virtual MonotonicTime now() const = 0;
-  /// Nodes that seem to be up, this one included.
+  /// The node's wall clock (rule 19).
+  virtual std::uint64_t unix_time_ms() const = 0;
+  /// Nodes that seem to be up: this one, and then the others as they are best asked.
   virtual std::vector<NodeId> nodes_up() const = 0;
   /// Ends in Listing::on_names().
   virtual void scan(std::uint64_t listing, NodeId node, const ScanRequest& request,
@@ -75,7 +81,7 @@ class ListingEnvironment {
 
 struct ListingCounters {
   std::uint64_t listings = 0;   // pages asked for
-  std::uint64_t refused = 0;    // of them, because too many were under way
+  std::uint64_t refused = 0;    // of them, because too many waited, or for too long
   std::uint64_t failed = 0;     // of them, otherwise without a page
   std::uint64_t cut_short = 0;  // pages that ended before their limits, with some progress
   std::uint64_t keys = 0;       // returned
@@ -107,7 +113,7 @@ class Listing {
     Bytes key;
     RowState state = RowState::unread;
     OperationId version;
-    SharedBytes value;
+    Bytes value;
     std::size_t value_bytes = 0;  // a hint until it is read
     Error error;
   };
@@ -116,7 +122,9 @@ class Listing {
   bool take_settled();
   void start_reads();
   bool ask_for_names();
+  void call_in_spared();
   void take_names();
+  void add_row(Candidate candidate, std::uint64_t unix_time_ms);
   bool finish(std::optional<Bytes> continuation);
   bool fail_or_cut(Error error);
   std::size_t size_of(const Row& row) const;
@@ -130,7 +138,9 @@ class Listing {
   ListingCounters& counters_;
   MonotonicTime give_up_{};  // a little before the deadline, so that a part can be answered
   ListMerge merge_;
-  std::set<NodeId> fresh_;  // asked in this round, and worth a moment
+  std::vector<NodeId> up_;       // when it began
+  std::size_t taking_part_ = 0;  // the first so many of them; the others are spared
+  std::set<NodeId> fresh_;       // asked in this round, and worth a moment
   std::optional<MonotonicTime> settle_at_;
   std::size_t rounds_ = 0;
   std::deque<Row> rows_;         // in order, not yet passed

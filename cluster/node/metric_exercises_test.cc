@@ -204,7 +204,9 @@ void clients_list(Watcher& watcher) {
     watcher.pass(w, 1s);
   };
   put_all("key");
-  for (int i = 0; i < 100; ++i) list(w, *client);
+  for (int i = 0; i < 100; ++i) list(w, *client, 4ms);
+  watcher.pass(w, 1s);
+  list(w, *client);
   watcher.pass(w, 3s);
   w.process(3).kill();
   put_all("key of two ");

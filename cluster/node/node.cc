@@ -131,7 +131,7 @@ Node::Node(NodeConfig config, Ring ring, NodeEnvironment environment,
           },
           [this](bool exactly) {
             if (exactly) clients_.run_arrived();
-            return store_.coordinator().waiting_for_turn();
+            return store_.coordinator().waiting_for_turn() + lists_.waiting();
           })),
       bulk_(environment_.transport,
             [this](const rpc::IncomingRequest& request, rpc::Responder responder) {

@@ -107,7 +107,7 @@ constexpr NodeMetric table[] = {
       "Pages of listings that clients asked this node for"},
      [](Figures n, Out out) { out.add(value_of(n.listing.listings)); }},
     {{"grey_listing_pages_refused_total", counter, "",
-      "Pages refused because too many were being made"},
+      "Pages refused because too many waited, or for too long"},
      [](Figures n, Out out) { out.add(value_of(n.listing.refused)); }},
     {{"grey_listing_pages_failed_total", counter, "",
       "Pages that could not be made for another reason"},

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+
+#include "cluster/listing/scan_messages.h"
 #include "cluster/register/record_codec.h"
 #include "cluster/ring/token.h"
 #include "storage/memory/memory_engine.h"
@@ -21,7 +24,7 @@ Ring make_ring(NodeId nodes) {
   return *Ring::make(std::move(topology));
 }
 
-class IndexScan : public testing::Test {
+class IndexScanTest : public testing::Test {
  protected:
   KeyName name_of(ByteView tenant, ByteView key) {
     return KeyName::make(tenant, key, token_of(tenant, key));
@@ -57,9 +60,11 @@ class IndexScan : public testing::Test {
     bool done = false;
     engine_.run(
         [&](storage::BlockingReader& reader) -> Result<Bytes> {
-          auto page = scan_names(reader, ring_, self, request);
-          if (!page) return std::unexpected(page.error());
-          out = *std::move(page);
+          IndexScan scan(ring_, self, request);
+          while (!scan.is_complete()) {
+            if (Status read = scan.read(reader); !read) return std::unexpected(read.error());
+          }
+          out = scan.take_page();
           return Bytes();
         },
         [&](const Result<Bytes>& result) {
@@ -84,7 +89,7 @@ class IndexScan : public testing::Test {
 
 using Keys = std::vector<Bytes>;
 
-TEST_F(IndexScan, NamesOfThePrefixInOrderWithWhatWasAccepted) {
+TEST_F(IndexScanTest, NamesOfThePrefixInOrderWithWhatWasAccepted) {
   write("t", "b", "four");
   write("t", "a1", "three");
   write("t", "a2", std::nullopt);
@@ -100,7 +105,7 @@ TEST_F(IndexScan, NamesOfThePrefixInOrderWithWhatWasAccepted) {
   EXPECT_EQ(page.entries[2].kind, NameKind::tombstone);
 }
 
-TEST_F(IndexScan, TenantsAndPrefixesOfAnyBytesAreKeptApart) {
+TEST_F(IndexScanTest, TenantsAndPrefixesOfAnyBytesAreKeptApart) {
   const Bytes high("\xff\xff", 2);
   for (const Bytes& tenant : {Bytes("t"), Bytes("ta"), Bytes("s"), high}) {
     write(tenant, "k", tenant);
@@ -113,7 +118,7 @@ TEST_F(IndexScan, TenantsAndPrefixesOfAnyBytesAreKeptApart) {
   EXPECT_EQ(keys_of(scan({.tenant = "other"})), Keys{});
 }
 
-TEST_F(IndexScan, PagesGoOnWhereTheLastOneEnded) {
+TEST_F(IndexScanTest, PagesGoOnWhereTheLastOneEnded) {
   Keys all;
   for (char c = 'a'; c <= 'z'; ++c) all.push_back(Bytes("k") + c);
   for (const Bytes& key : all) write("t", key, key);
@@ -130,7 +135,7 @@ TEST_F(IndexScan, PagesGoOnWhereTheLastOneEnded) {
   EXPECT_EQ(seen, all);
 }
 
-TEST_F(IndexScan, AfterMayBeAnyPlace) {
+TEST_F(IndexScanTest, AfterMayBeAnyPlace) {
   for (const char* key : {"ka", "kb", "kc"}) write("t", key, "v");
   const auto after = [&](Bytes place) {
     return keys_of(scan({.tenant = "t", .prefix = "k", .after = std::move(place)}));
@@ -141,14 +146,14 @@ TEST_F(IndexScan, AfterMayBeAnyPlace) {
   EXPECT_EQ(after("z"), Keys{});
 }
 
-TEST_F(IndexScan, APageEndsAtItsBytesButHasAtLeastOneName) {
+TEST_F(IndexScanTest, APageEndsAtItsBytesButHasAtLeastOneName) {
   for (char c = 'a'; c <= 'e'; ++c) write("t", c + Bytes(4000, 'k'), "v");
   const NamePage page = scan({.tenant = "t", .bytes_max = 1});
   EXPECT_EQ(page.entries.size(), 1u);
   EXPECT_TRUE(page.seen_to);
 }
 
-TEST_F(IndexScan, APageEndsEarlyAfterManyBytesOfRecords) {
+TEST_F(IndexScanTest, APageEndsEarlyAfterManyBytesOfRecords) {
   for (const char* key : {"a", "b", "c", "d"})
     write("t", key, Bytes(scan_record_bytes_max / 2, 'v'));
   const NamePage page = scan({.tenant = "t"});
@@ -156,7 +161,7 @@ TEST_F(IndexScan, APageEndsEarlyAfterManyBytesOfRecords) {
   EXPECT_EQ(page.seen_to, "b");
 }
 
-TEST_F(IndexScan, ARecordThatFailsItsChecksumIsNamedWithoutAVote) {
+TEST_F(IndexScanTest, ARecordThatFailsItsChecksumIsNamedWithoutAVote) {
   write("t", "a", "value");
   commit(record_storage_key(name_of("t", "a")), "rotten");
   const NamePage page = scan({.tenant = "t"});
@@ -164,17 +169,70 @@ TEST_F(IndexScan, ARecordThatFailsItsChecksumIsNamedWithoutAVote) {
   EXPECT_EQ(page.entries[0].kind, NameKind::faulty);
 }
 
-TEST_F(IndexScan, AValueThatExpiresIsNamedWithoutAVote) {
+TEST_F(IndexScanTest, AValueThatExpiresSaysWhen) {
   write("t", "a", "value", 77);
   const NamePage page = scan({.tenant = "t"});
   ASSERT_EQ(page.entries.size(), 1u);
-  EXPECT_EQ(page.entries[0].kind, NameKind::faulty);  // a GET has to decide (rule 19)
-  EXPECT_EQ(page.entries[0].value_bytes, 5u);
+  EXPECT_EQ(page.entries[0].kind, NameKind::value);
+  EXPECT_EQ(page.entries[0].expires_at_ms, 77u);
   write("t", "a", std::nullopt);
-  EXPECT_EQ(scan({.tenant = "t"}).entries[0].kind, NameKind::tombstone);
+  EXPECT_EQ(scan({.tenant = "t"}).entries[0].expires_at_ms, 0u);
 }
 
-TEST_F(IndexScan, NamesOfRangesHeldElsewhereAreLeftOut) {
+TEST_F(IndexScanTest, SmallValuesComeAlongIfTheyAreWanted) {
+  const Bytes largest(scan_limit::value_bytes_max, 'v');
+  write("t", "a", "");
+  write("t", "b", largest);
+  write("t", "c", largest + "v");
+  write("t", "d", std::nullopt);
+  const NamePage page = scan({.tenant = "t", .values_for = 1});
+  ASSERT_EQ(page.entries.size(), 4u);
+  EXPECT_EQ(page.entries[0].value, "");
+  EXPECT_EQ(page.entries[1].value, largest);
+  EXPECT_FALSE(page.entries[2].value);
+  EXPECT_FALSE(page.entries[3].value);
+  EXPECT_FALSE(scan({.tenant = "t"}).entries[0].value);
+  EXPECT_FALSE(scan({.tenant = "t", .values_for = 2}).entries[0].value) << "node 2 has it itself";
+}
+
+TEST_F(IndexScanTest, EachValueComesFromOneNode) {
+  ring_ = make_ring(6);
+  for (int i = 100; i < 200; ++i) write("t", "k" + std::to_string(i), "v");
+  std::map<Bytes, int> suppliers;
+  for (NodeId node = 1; node <= 6; ++node) {
+    for (const NameEntry& entry : scan({.tenant = "t", .values_for = 4}, node).entries) {
+      suppliers[entry.key] += entry.value ? 1 : 0;
+      EXPECT_TRUE(entry.value || node != 4);
+    }
+  }
+  ASSERT_EQ(suppliers.size(), 100u);
+  for (const auto& [key, count] : suppliers) EXPECT_EQ(count, 1) << key;
+}
+
+TEST_F(IndexScanTest, ValuesCountAmongTheBytesOfAPage) {
+  Keys all, seen;
+  for (int i = 100; i < 300; ++i) all.push_back("k" + std::to_string(i));
+  for (const Bytes& key : all) write("t", key, Bytes(1000, 'v'));
+  ScanRequest request{.tenant = "t", .bytes_max = 100'000, .values_for = 1};
+  int pages = 0;
+  do {
+    const NamePage page = scan(request);
+    Bytes answer;
+    encode_scan_answer(page, answer);
+    EXPECT_LE(answer.size(), request.bytes_max);
+    for (const Bytes& key : keys_of(page)) seen.push_back(key);
+    request.after = page.seen_to;
+  } while (++pages < 10 && request.after);
+  EXPECT_EQ(seen, all);
+  EXPECT_EQ(pages, 3);
+}
+
+TEST_F(IndexScanTest, NobodyReadsMoreValuesThanAListingOfThemHasRoomFor) {
+  for (const char* key : {"a", "b", "c"}) write("t", key, Bytes(scan_limit::bytes_max / 2, 'v'));
+  EXPECT_EQ(keys_of(scan({.tenant = "t", .values_for = 2})), (Keys{"a", "b"}));
+}
+
+TEST_F(IndexScanTest, NamesOfRangesHeldElsewhereAreLeftOut) {
   ring_ = make_ring(6);
   Keys all;
   for (int i = 100; i < 200; ++i) all.push_back("k" + std::to_string(i));

@@ -1,6 +1,7 @@
-// Serves SCANs: which names this node's replica has records for. One page at a time is read, off
-// the loop's thread, so that listings never keep more than one of the engine's readers busy; and no
-// page leaves before everything it speaks of is on stable storage (register.md, rule 2).
+// Serves SCANs: which names this node's replica has records for. Pages are read off the loop's
+// thread by one job at a time, so that listings never keep more than one of the engine's readers
+// busy; small ones that have waited share a job. No page leaves before everything it speaks of is
+// on stable storage (register.md, rule 2).
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -16,6 +17,8 @@
 
 namespace grey::cluster {
 
+class IndexScan;
+
 struct ScanCounters {
   std::uint64_t scans = 0;    // pages asked for
   std::uint64_t refused = 0;  // of them, because too many waited
@@ -29,7 +32,7 @@ class NameScanner {
   /// engine's reads fail.
   using Done = std::move_only_function<void(Result<Bytes>)>;
 
-  static constexpr std::size_t waiting_max = 64;
+  static constexpr std::size_t waiting_max = 512;
 
   /// `replica` and `engine` outlive the scanner.
   NameScanner(const Ring& ring, NodeId self, Replica& replica, storage::Engine& engine)
@@ -44,12 +47,14 @@ class NameScanner {
   const ScanCounters& counters() const noexcept { return counters_; }
 
  private:
+  struct Job;
   struct Waiting {
-    ScanRequest request;
+    std::shared_ptr<IndexScan> scan;  // a job may have it
     Done done;
   };
-  void start(ScanRequest request, Done done);
-  void on_page(Result<Bytes> page, Done done);
+  void start();
+  void on_job_done(const Job& job, const Result<Bytes>& ended);
+  void answer(const Result<NamePage>& page, Done done);
 
   // A copy that jobs share: they may go on for a moment after the node is gone.
   const std::shared_ptr<const Ring> ring_;
@@ -57,7 +62,7 @@ class NameScanner {
   Replica& replica_;
   storage::Engine& engine_;
   bool busy_ = false;
-  std::deque<Waiting> waiting_;
+  std::deque<Waiting> waiting_;  // those of the job first
   ScanCounters counters_;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 };

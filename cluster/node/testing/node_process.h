@@ -79,6 +79,7 @@ class NodeProcess {
   /// Of all shards together.
   protocol::NodeStatus status() const;
   storage::MemoryDisk& disk() noexcept { return disk_; }
+  const storage::Engine& engine() const { return *engine_; }  ///< While running.
   const storage::MemoryDisk& disk() const noexcept { return disk_; }
   void check_invariants() const;
 
