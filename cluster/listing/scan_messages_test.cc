@@ -132,6 +132,16 @@ TEST(ScanMessages, ToAnEarlierVersionAValueThatExpiresHasNoVote) {
   EXPECT_EQ(in.read_uint(), std::to_underlying(NameKind::faulty));
 }
 
+TEST(ScanMessages, AnExpiryMakesNoValueOfATombstone) {
+  NamePage page{4, {}, {entry("k2")}};
+  page.entries[0].expires_at_ms = 77;
+  Bytes body = bytes_of(page);
+  char& kind = body.at(body.find("k2") + 2);
+  ASSERT_EQ(kind, static_cast<char>(NameKind::faulty));
+  kind = static_cast<char>(NameKind::tombstone);
+  EXPECT_FALSE(decode_scan_answer(body, sample_request()));
+}
+
 TEST(ScanMessages, AValueThatCannotBeTheNamesIsRefused) {
   const auto refused = [](NameKind kind, std::size_t told_bytes, std::size_t bytes) {
     NamePage page{4, {}, {entry("k2", kind)}};

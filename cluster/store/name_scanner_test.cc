@@ -1,0 +1,80 @@
+#include "cluster/store/name_scanner.h"
+
+#include "cluster/listing/scan_messages.h"
+#include "cluster/ring/token.h"
+#include "cluster/store/testing/replica_fixture.h"
+
+namespace grey::cluster {
+namespace {
+
+using namespace testing;
+
+class NameScannerTest : public ReplicaTest {
+ protected:
+  NameScannerTest() {
+    disk_.options().sync_latency_min = disk_.options().sync_latency_max = milliseconds(10);
+    boot();
+    scanner_.emplace(ring_, 1, *replica_, *engine_);
+  }
+
+  /// Begins to; it is durable once the loop has run.
+  void write(ByteView key, std::uint64_t round, ByteView value) {
+    const Token token = token_of("t", key);
+    replica_->handle({1, ring_.end_of(ring_.range_of(token)), KeyName::make("t", key, token),
+                      AcceptRequest{value_at(at(round), value)}},
+                     [](const ReplicaReply& reply) { EXPECT_TRUE(reply.granted); });
+  }
+  /// Its answer is added to `pages_`.
+  void scan(Bytes prefix) {
+    const ScanRequest request{.epoch = 1, .tenant = "t", .prefix = prefix, .values_for = 1};
+    scanner_->scan(request, [this, request](Result<Bytes> body) {
+      pages_.push_back(body ? decode_scan_answer(*body, request) : std::unexpected(body.error()));
+    });
+  }
+
+  const Ring ring_ = *Ring::make({.cluster_id = "test", .nodes = {{1, "host:1", "", ""}}});
+  std::optional<NameScanner> scanner_;
+  std::vector<Result<NamePage>> pages_;
+};
+
+TEST_F(NameScannerTest, WhatAPageShowsOutlivesAPowerCut) {
+  write("k", 1, "old");
+  run();
+  write("k", 2, "new");
+  scan("k");
+  while (pages_.empty()) ASSERT_TRUE(executor_.run_one());
+  const NameEntry shown = pages_[0].value().entries.at(0);
+  EXPECT_EQ(shown.value, shown.ballot == at(2) ? "new" : "old");
+  scanner_.reset();
+  crash();
+  scanner_.emplace(ring_, 1, *replica_, *engine_);
+  scan("k");
+  run();
+  EXPECT_GE(pages_.at(1).value().entries.at(0).ballot, shown.ballot);
+}
+
+TEST_F(NameScannerTest, ARangeThatIsLostMeanwhileLeavesNoPage) {
+  write("k", 1, "v");
+  run();
+  scan("k");
+  replica_->forget(range, [] {});
+  run();
+  EXPECT_EQ(pages_.at(0).error().code, ErrorCode::replica_recovering);
+}
+
+TEST_F(NameScannerTest, ScansThatShareJobsGetTheirOwnPagesAndOneTooManyIsRefused) {
+  write("a", 1, "of a");
+  write("b", 1, "of b");
+  run();
+  for (std::size_t i = 0; i <= NameScanner::waiting_max; ++i) scan(i % 2 == 0 ? "a" : "b");
+  ASSERT_EQ(pages_.size(), 1u);
+  EXPECT_EQ(pages_[0].error().code, ErrorCode::overloaded);
+  run();
+  ASSERT_EQ(pages_.size(), NameScanner::waiting_max + 1);
+  for (std::size_t i = 1; i < pages_.size(); ++i) {
+    EXPECT_EQ(pages_[i].value().entries.at(0).value, i % 2 == 1 ? "of a" : "of b");
+  }
+}
+
+}  // namespace
+}  // namespace grey::cluster
