@@ -9,10 +9,13 @@ namespace {
 
 using namespace testing;
 
+constexpr Duration sync_time = milliseconds(10);  // on the simulated clock
+
 class NameScannerTest : public ReplicaTest {
  protected:
   NameScannerTest() {
-    disk_.options().sync_latency_min = disk_.options().sync_latency_max = milliseconds(10);
+    disk_.options().sync_latency_min = disk_.options().sync_latency_max = sync_time;
+    disk_.options().early_visibility_chance = 1;
     boot();
     scanner_.emplace(ring_, 1, *replica_, *engine_);
   }
@@ -37,20 +40,17 @@ class NameScannerTest : public ReplicaTest {
   std::vector<Result<NamePage>> pages_;
 };
 
-TEST_F(NameScannerTest, WhatAPageShowsOutlivesAPowerCut) {
+TEST_F(NameScannerTest, APageThatShowsAWriteWaitsForItsSync) {
   write("k", 1, "old");
   run();
+  const MonotonicTime began = executor_.now();
   write("k", 2, "new");
+  const std::uint64_t syncs = disk_.counters().syncs;
+  while (disk_.counters().syncs == syncs) ASSERT_TRUE(executor_.run_one());
   scan("k");
   while (pages_.empty()) ASSERT_TRUE(executor_.run_one());
-  const NameEntry shown = pages_[0].value().entries.at(0);
-  EXPECT_EQ(shown.value, shown.ballot == at(2) ? "new" : "old");
-  scanner_.reset();
-  crash();
-  scanner_.emplace(ring_, 1, *replica_, *engine_);
-  scan("k");
-  run();
-  EXPECT_GE(pages_.at(1).value().entries.at(0).ballot, shown.ballot);
+  EXPECT_EQ(pages_[0].value().entries.at(0).value, "new");
+  EXPECT_GE(executor_.now() - began, sync_time);
 }
 
 TEST_F(NameScannerTest, ARangeThatIsLostMeanwhileLeavesNoPage) {
