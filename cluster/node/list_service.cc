@@ -195,7 +195,11 @@ std::vector<NodeId> ListService::nodes_up() const {
     if (node.id == self || links_.is_connected(node.id)) up.push_back(node.id);
   }
   std::ranges::rotate(up, std::ranges::find(up, self));
-  std::stable_partition(up.begin() + 1, up.end(), [&](NodeId id) { return links_.reachable(id); });
+  // Those in doubt go last. (Clang 19 does not compile std::stable_partition of libstdc++ 12.)
+  auto next = up.begin() + 1;
+  for (auto at = next; at != up.end(); ++at) {
+    if (links_.reachable(*at)) std::rotate(next++, at, at + 1);
+  }
   return up;
 }
 
