@@ -261,11 +261,12 @@ void ListService::read(std::uint64_t listing, std::uint64_t row, ByteView tenant
   OperationRequest get;
   get.kind = OperationKind::get;
   get.key = KeyName::make(tenant, key, token_of(tenant, key));
-  router_.submit(std::move(get), deadline,
-                 [this, alive = std::weak_ptr(alive_), listing, row](OperationResult result) {
-                   if (alive.expired()) return;
-                   tell(listing, [&](Listing& to) { return to.on_read(row, std::move(result)); });
-                 });
+  router_.submit(
+      std::move(get), deadline,
+      [this, alive = std::weak_ptr(alive_), listing, row](const OperationResult& result) {
+        if (alive.expired()) return;
+        tell(listing, [&](Listing& to) { return to.on_read(row, result); });
+      });
 }
 
 void ListService::wake_at(std::uint64_t listing, MonotonicTime at) {

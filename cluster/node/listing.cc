@@ -60,7 +60,7 @@ bool Listing::on_names(NodeId node, Result<NamePage> names) {
   return step();
 }
 
-bool Listing::on_read(std::uint64_t row, OperationResult result) {
+bool Listing::on_read(std::uint64_t row, const OperationResult& result) {
   GREY_CHECK(row >= first_row_ && row - first_row_ < rows_.size());
   Row& read = rows_[row - first_row_];
   GREY_CHECK(read.state == RowState::reading);

@@ -101,7 +101,7 @@ class Listing {
   // Each returns true when the listing is over: take_result().
   bool start();
   bool on_names(NodeId node, Result<NamePage> names);
-  bool on_read(std::uint64_t row, OperationResult result);
+  bool on_read(std::uint64_t row, const OperationResult& result);
   bool on_timer();
 
   ListingResult take_result() { return std::move(result_); }
