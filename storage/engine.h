@@ -72,7 +72,7 @@ struct EngineCounters {
   std::uint64_t scrub_bytes = 0;               // read for them
 };
 
-/// What a quick look at a key has found (BlockingReader::peek).
+/// What a quick look at a key has found (BlockingReader::peek, Engine::peek).
 struct Peeked {
   bool is_known = false;  // else it takes a get() to tell
   std::optional<Bytes> value = {};
@@ -140,6 +140,11 @@ class Engine {
   /// Runs `job` off the executor's thread; what it returns is bounded like any read's result. Fails
   /// with overloaded if too many reads wait already.
   virtual void run(ReadJob job, JobCallback done) = 0;
+
+  /// As BlockingReader::peek(), but here and now, of what the engine has in memory: it waits for no
+  /// device and no other thread's work. Any key may stay unknown, and so may all behind one that
+  /// does. Takes some microseconds for each, so it is for a few.
+  virtual std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) = 0;
 
   virtual std::unique_ptr<Snapshot> snapshot() = 0;
 

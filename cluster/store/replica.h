@@ -207,6 +207,8 @@ class Replica {
   bool may_stay_unread(const ReplicaRequest& request);
   void load(Entry& entry);
   void load_wanted();
+  void load_by_job(std::vector<StoredKey> wanted);
+  void take_all_read(std::span<StoredKey> keys, ByteView read);
   void load_alone(const KeyName& key);
   void load_value(Entry& entry);
   void take_loaded(StoredKey& stored);

@@ -1,6 +1,7 @@
 // Keys that are not in memory: from the engine to the requests that wait for them. Those that a
 // turn of the loop asks for share a job, since a job, and the way into the engine's files, cost
 // more than a small record. What is large or out of the ordinary gets one of its own afterwards.
+// A few need none where the engine has them in its own memory (ADR 0036).
 #include <memory>
 #include <utility>
 
@@ -10,6 +11,9 @@ namespace grey::cluster {
 
 // Where each of them is a read of the device, the last one waits for all.
 static constexpr std::size_t loaded_together_max = 16;
+// Waking a thread, and being woken by it, takes longer than to look for so few. More are worth
+// another processor's while, and would hold up the loop.
+static constexpr std::size_t looked_for_at_once_max = 4;
 
 // The key then passes for a new one, so the request has to be sure to replace its state. A promise
 // record that it may have stays, below the accepted one.
@@ -27,36 +31,51 @@ void Replica::load(Entry& entry) {
   entry.calls_open = 1;  // so it is not evicted
   wanted_.reserve(loaded_together_max);
   wanted_.emplace_back(entry.key);
-  if (wanted_.size() == loaded_together_max) return load_wanted();
+  if (wanted_.size() == loaded_together_max) return load_by_job(std::exchange(wanted_, {}));
   if (wanted_.size() > 1) return;
-  executor_.post([this, alive = std::weak_ptr(alive_)] {
+  // What asks other replicas for the same key leaves first, so that they look at the same time.
+  executor_.post_after_poll([this, alive = std::weak_ptr(alive_)] {
     if (!alive.expired() && !wanted_.empty()) load_wanted();
   });
 }
 
 void Replica::load_wanted() {
-  if (wanted_.size() == 1) {
-    load_alone(wanted_.front().name);
-    return wanted_.clear();
+  std::vector<StoredKey> keys = std::exchange(wanted_, {});
+  if (keys.size() > looked_for_at_once_max) return load_by_job(std::move(keys));
+  const Bytes read = StoredKey::read_cached(engine_, keys, options_.large_value_bytes);
+  std::vector<StoredKey> others;
+  for (const StoredKey& key : keys) {
+    if (!key.read_bytes) others.emplace_back(key.name);
   }
-  auto keys = std::make_shared<std::vector<StoredKey>>(std::exchange(wanted_, {}));
+  if (!others.empty()) load_by_job(std::move(others));
+  take_all_read(keys, read);
+}
+
+void Replica::load_by_job(std::vector<StoredKey> wanted) {
+  if (wanted.size() == 1) return load_alone(wanted.front().name);
+  auto keys = std::make_shared<std::vector<StoredKey>>(std::move(wanted));
   engine_.run(
       [keys, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
         return StoredKey::read_small(reader, *keys, large_bytes);
       },
       [this, alive = std::weak_ptr(alive_), keys](const Result<Bytes>& read) {
-        std::size_t at = 0;
-        for (StoredKey& key : *keys) {
-          if (alive.expired() || failed_) return;
-          if (!read || !key.read_bytes) {
-            load_alone(key.name);
-            continue;
-          }
-          key.open(ByteView(*read).substr(at, *key.read_bytes));
-          at += *key.read_bytes;
-          take_loaded(key);
+        if (alive.expired() || failed_) return;
+        for (const StoredKey& key : *keys) {
+          if (!read || !key.read_bytes) load_alone(key.name);
         }
+        if (read) take_all_read(*keys, *read);
       });
+}
+
+void Replica::take_all_read(std::span<StoredKey> keys, ByteView read) {
+  const std::weak_ptr<char> alive = alive_;
+  for (StoredKey& key : keys) {
+    if (alive.expired() || failed_) return;
+    if (!key.read_bytes) continue;
+    key.open(read.substr(0, *key.read_bytes));
+    read.remove_prefix(*key.read_bytes);
+    take_loaded(key);
+  }
 }
 
 void Replica::load_alone(const KeyName& key) {

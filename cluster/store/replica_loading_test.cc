@@ -4,8 +4,10 @@
 namespace grey::cluster::testing {
 namespace {
 
-class ReplicaLoading : public ReplicaTest {
+// With an engine that has nothing in its own memory, and with one that has all.
+class ReplicaLoading : public ReplicaTest, public ::testing::WithParamInterface<bool> {
  protected:
+  ReplicaLoading() { disk_.options().cached_chance = GetParam() ? 1 : 0; }
   void store(ByteView key, Bytes value) {
     storage::WriteBatch batch;
     batch.put(key, std::move(value));
@@ -16,7 +18,7 @@ class ReplicaLoading : public ReplicaTest {
 
 // That is what an engine reads of a value whose file is gone. As a vote for "absent" it would make
 // a majority with a replica that has missed the write.
-TEST_F(ReplicaLoading, ARecordOfWhichNothingIsLeftIsFaultyAndNotAbsent) {
+TEST_P(ReplicaLoading, ARecordOfWhichNothingIsLeftIsFaultyAndNotAbsent) {
   boot();
   ASSERT_TRUE(answer(accept("lost", at(1))).granted);
   store(record_storage_key(name_of("lost")), "");
@@ -28,7 +30,7 @@ TEST_F(ReplicaLoading, ARecordOfWhichNothingIsLeftIsFaultyAndNotAbsent) {
   EXPECT_EQ(answer(other).error, ErrorCode::ok);
 }
 
-TEST_F(ReplicaLoading, KeysOfAllKindsThatAreLoadedTogetherGetWhatIsTheirOwn) {
+TEST_P(ReplicaLoading, KeysOfAllKindsThatAreLoadedTogetherGetWhatIsTheirOwn) {
   enum Kind : std::uint8_t { absent, small, medium, large, bad_record, bad_promise, kinds };
   constexpr std::size_t keys = 50;
   const auto key = [](std::size_t i) { return Bytes(1 + 2 * i, 'k'); };
@@ -46,7 +48,10 @@ TEST_F(ReplicaLoading, KeysOfAllKindsThatAreLoadedTogetherGetWhatIsTheirOwn) {
   }
   reboot();
   std::vector<Question> asked;
-  for (std::size_t i = 0; i < keys; ++i) asked.push_back(ask(key(i), ReadRequest{true}));
+  for (std::size_t i = 0; i < keys; ++i) {
+    asked.push_back(ask(key(i), ReadRequest{true}));
+    if (i < 24 && i % 4 == 3) run();  // a few at a time, then many
+  }
   for (std::size_t i = 0; i < keys; ++i) {
     SCOPED_TRACE(i);
     const ReplicaReply reply = answer(asked[i]);
@@ -57,7 +62,22 @@ TEST_F(ReplicaLoading, KeysOfAllKindsThatAreLoadedTogetherGetWhatIsTheirOwn) {
   }
 }
 
-TEST_F(ReplicaLoading, WhoIsAnsweredFirstMayEndTheReplica) {
+TEST_P(ReplicaLoading, AFewKeysNeedNoJobIfTheEngineHasThemInMemory) {
+  boot();
+  run();
+  const auto jobs_for = [&](std::size_t keys) {
+    const std::uint64_t before = disk_.counters().reads;
+    std::vector<Question> asked;
+    for (std::size_t i = 0; i < keys; ++i) asked.push_back(read(Bytes(100 * keys + i, 'k')));
+    for (const Question& question : asked) EXPECT_EQ(answer(question).error, ErrorCode::ok);
+    return disk_.counters().reads - before;
+  };
+  EXPECT_EQ(jobs_for(1), GetParam() ? 0u : 1u);
+  EXPECT_EQ(jobs_for(4), GetParam() ? 0u : 1u);
+  EXPECT_EQ(jobs_for(5), 1u);
+}
+
+TEST_P(ReplicaLoading, WhoIsAnsweredFirstMayEndTheReplica) {
   boot();
   replica_->handle({1, range, name_of("first"), ReadRequest{}},
                    [this](const ReplicaReply&) { replica_.reset(); });
@@ -66,6 +86,9 @@ TEST_F(ReplicaLoading, WhoIsAnsweredFirstMayEndTheReplica) {
   EXPECT_EQ(replica_, nullptr);
   EXPECT_FALSE(second->reply.has_value());
 }
+
+INSTANTIATE_TEST_SUITE_P(Engines, ReplicaLoading, ::testing::Bool(),
+                         [](const auto& cached) { return cached.param ? "cached" : "cold"; });
 
 }  // namespace
 }  // namespace grey::cluster::testing

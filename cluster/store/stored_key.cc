@@ -5,6 +5,25 @@
 
 namespace grey::cluster {
 
+namespace {
+
+std::size_t small_bytes_max(std::size_t large_bytes) {
+  return std::min<std::size_t>(4096, large_bytes - 1);
+}
+
+// The record first: where a look fails, it mostly fails there, and need not go on.
+std::vector<Bytes> engine_keys_of(std::span<const StoredKey> keys) {
+  std::vector<Bytes> wanted;
+  wanted.reserve(2 * keys.size());
+  for (const StoredKey& key : keys) {
+    wanted.push_back(record_storage_key(key.name));
+    wanted.push_back(promise_storage_key(key.name));
+  }
+  return wanted;
+}
+
+}  // namespace
+
 Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes) {
   read_promise(reader);
   auto stored = reader.get(record_storage_key(name));
@@ -20,20 +39,24 @@ Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes) 
 
 Bytes StoredKey::read_small(storage::BlockingReader& reader, std::span<StoredKey> keys,
                             std::size_t large_bytes) {
-  constexpr std::size_t small_bytes_max = 4096;
-  std::vector<Bytes> wanted;
-  wanted.reserve(2 * keys.size());
-  for (const StoredKey& key : keys) {
-    wanted.push_back(promise_storage_key(key.name));
-    wanted.push_back(record_storage_key(key.name));
-  }
-  const auto peeked = reader.peek(wanted, std::min(small_bytes_max, large_bytes - 1));
+  const std::vector<Bytes> wanted = engine_keys_of(keys);
+  return take_peeked(keys, wanted, reader.peek(wanted, small_bytes_max(large_bytes)));
+}
+
+Bytes StoredKey::read_cached(storage::Engine& engine, std::span<StoredKey> keys,
+                             std::size_t large_bytes) {
+  const std::vector<Bytes> wanted = engine_keys_of(keys);
+  return take_peeked(keys, wanted, engine.peek(wanted, small_bytes_max(large_bytes)));
+}
+
+Bytes StoredKey::take_peeked(std::span<StoredKey> keys, std::span<const Bytes> wanted,
+                             std::span<const storage::Peeked> peeked) {
   Bytes records;
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    const storage::Peeked& promise = peeked[2 * i];
-    const storage::Peeked& record = peeked[2 * i + 1];
+    const storage::Peeked& record = peeked[2 * i];
+    const storage::Peeked& promise = peeked[2 * i + 1];
     if (!promise.is_known || !record.is_known || record.value == "") continue;
-    if (promise.value) keys[i].open_promise(wanted[2 * i], *promise.value);
+    if (promise.value) keys[i].open_promise(wanted[2 * i + 1], *promise.value);
     keys[i].read_bytes = record.value ? record.value->size() : 0;
     if (record.value) records += *record.value;
   }

@@ -22,10 +22,13 @@ class StoredKey {
   /// they are. Returns their stored records, one behind the other.
   static Bytes read_small(storage::BlockingReader& reader, std::span<StoredKey> keys,
                           std::size_t large_bytes);
+  /// The same without a job, of those that the engine has in memory.
+  static Bytes read_cached(storage::Engine& engine, std::span<StoredKey> keys,
+                           std::size_t large_bytes);
   void open(ByteView read);
 
   const KeyName name;
-  std::optional<std::size_t> read_bytes;  // its part of what read_small() has returned
+  std::optional<std::size_t> read_bytes;  // its part of what one of those two has returned
   /// Why one of the two cannot be had; the other one is here all the same. storage_corrupt only if
   /// nothing else went wrong: what is mended then must not lose what could not be read just now.
   ErrorCode error = ErrorCode::ok;
@@ -34,6 +37,8 @@ class StoredKey {
   std::optional<Ballot> promised;  // if it is stored by itself
 
  private:
+  static Bytes take_peeked(std::span<StoredKey> keys, std::span<const Bytes> wanted,
+                           std::span<const storage::Peeked> peeked);
   void read_promise(storage::BlockingReader& reader);
   void open_promise(ByteView key, ByteView stored);
   void note(const Error& failure) noexcept;

@@ -17,6 +17,7 @@ void quiet_parts(FullProfile& p, Random& random) {
   p.disk.read_latency_min = microseconds(5);
   p.disk.read_latency_max = microseconds(200);
   p.disk.early_visibility_chance = 0.2;
+  p.disk.cached_chance = 0.5;
   p.values.medium_percent = random.chance(0.5) ? 5 : 0;
   p.values.large_percent = random.chance(0.15) ? 2 : 0;
 }

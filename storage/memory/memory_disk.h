@@ -39,6 +39,7 @@ struct MemoryDiskOptions {
   double read_io_error_chance = 0;     // of each get or scan: storage_io
   double bit_rot_chance = 0;           // of each value returned: one bit of it is flipped
   double early_visibility_chance = 0;  // of each commit: reads see it before it is durable
+  double cached_chance = 0;            // of each Engine::peek(): it finds its keys in memory
   std::size_t capacity_bytes = 0;  // commits that grow the data beyond it: storage_full; 0: none
 };
 

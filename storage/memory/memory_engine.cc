@@ -248,6 +248,14 @@ void MemoryEngine::run(ReadJob job, JobCallback done) {
       });
 }
 
+std::vector<Peeked> MemoryEngine::peek(std::span<const Bytes> keys, std::size_t value_bytes_max) {
+  const double chance = disk_.options_.cached_chance;
+  if (life_->over() || failed_ || chance == 0 || !disk_.random_.chance(chance)) {
+    return std::vector<Peeked>(keys.size());
+  }
+  return JobReader(disk_, disk_.visible(), counters_).peek(keys, value_bytes_max);
+}
+
 std::unique_ptr<Snapshot> MemoryEngine::snapshot() {
   return std::make_unique<MemorySnapshot>(disk_, life_->mount);
 }

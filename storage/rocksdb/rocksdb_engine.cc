@@ -3,6 +3,7 @@
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
 
+#include <algorithm>
 #include <exception>
 #include <utility>
 
@@ -12,9 +13,9 @@
 #include "storage/rocksdb/file_watch.h"
 #include "storage/rocksdb/kept_files.h"
 #include "storage/rocksdb/large_puts.h"
-#include "storage/rocksdb/memtable.h"
 #include "storage/rocksdb/nice_compactions.h"
 #include "storage/rocksdb/opening.h"
+#include "storage/rocksdb/reader.h"
 #include "storage/rocksdb/reader_pool.h"
 #include "storage/rocksdb/space_keeper.h"
 #include "storage/rocksdb/status.h"
@@ -24,15 +25,6 @@
 
 namespace grey::storage {
 namespace {
-
-// RocksDB's snapshot and the value files of that time, shared with the reads that use it.
-struct SnapshotHandle {
-  rocksdb::DB& database;
-  const ValueFiles::Lease files;
-  const rocksdb::Snapshot* snapshot = database.GetSnapshot();
-  ~SnapshotHandle() { database.ReleaseSnapshot(snapshot); }
-};
-using SnapshotPointer = std::shared_ptr<const SnapshotHandle>;
 
 class RocksDbSnapshot final : public Snapshot {
  public:
@@ -48,91 +40,6 @@ SnapshotPointer handle_of(const Snapshot* snapshot) {
   return snapshot ? static_cast<const RocksDbSnapshot*>(snapshot)->handle() : nullptr;
 }
 
-rocksdb::ReadOptions read_options(const SnapshotPointer& snapshot) {
-  rocksdb::ReadOptions options;
-  options.verify_checksums = true;
-  if (snapshot) options.snapshot = snapshot->snapshot;
-  return options;
-}
-
-/// What is read from, and who wants to know of what makes no sense.
-struct Source {
-  rocksdb::DB& database;
-  const rocksdb::MemTableRepFactory& memtables;
-  const ValueFiles& values;
-  FileScrubber& files;
-
-  std::unexpected<Error> failed(const rocksdb::Status& status, std::string_view what) const {
-    if (status.IsCorruption()) files.suspect(status);
-    return std::unexpected(to_error(status, what));
-  }
-};
-
-Result<std::optional<Bytes>> read_one(const Source& from, ByteView key,
-                                      const SnapshotPointer& snapshot) {
-  const ValueFiles::Lease files = from.values.lease();
-  Bytes stored;
-  const auto status = from.database.Get(read_options(snapshot), key, &stored);
-  if (status.IsNotFound()) return std::nullopt;
-  if (!status.ok()) return from.failed(status, "get");
-  return from.values.read(std::move(stored));
-}
-
-// Keys that are looked for together share the way through each table's index and filter.
-std::vector<Peeked> read_small(rocksdb::DB& database, const rocksdb::MemTableRepFactory& memtables,
-                               std::span<const Bytes> keys, std::size_t value_bytes_max) {
-  const std::vector<rocksdb::Slice> wanted(keys.begin(), keys.end());
-  prefetch_places(memtables, wanted);
-  std::vector<rocksdb::PinnableSlice> stored(keys.size());
-  std::vector<rocksdb::Status> found(keys.size());
-  auto options = read_options(nullptr);
-  options.value_size_soft_limit = 1u << 20;  // who holds many large values is not read to the end
-  database.MultiGet(options, database.DefaultColumnFamily(), keys.size(), wanted.data(),
-                    stored.data(), found.data());
-  std::vector<Peeked> peeked(keys.size());
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    const ByteView value = stored[i].ToStringView();
-    if (found[i].IsNotFound()) {
-      peeked[i].is_known = true;
-    } else if (found[i].ok() && value.size() <= value_bytes_max && !is_marked(value)) {
-      peeked[i] = {true, Bytes(value)};
-    }
-  }
-  return peeked;
-}
-
-struct Range {
-  Bytes first, last;
-  std::size_t entries_max, bytes_max;
-};
-
-Result<ScanPage> read_page(const Source& from, const Range& range,
-                           const SnapshotPointer& snapshot) {
-  auto options = read_options(snapshot);
-  const rocksdb::Slice bound(range.last);
-  if (!range.last.empty()) options.iterate_upper_bound = &bound;
-  ScanPage page;
-  if (!range.last.empty() && range.first >= range.last) return page;
-  const ValueFiles::Lease files = from.values.lease();
-  const std::unique_ptr<rocksdb::Iterator> entry(from.database.NewIterator(options));
-  std::size_t bytes = 0;
-  for (entry->Seek(range.first); entry->Valid(); entry->Next()) {
-    const ByteView stored = entry->value().ToStringView();
-    const std::size_t size = entry->key().size() + value_bytes_of(stored);
-    const bool full = page.entries.size() >= range.entries_max || bytes + size > range.bytes_max;
-    if (full && !page.entries.empty()) {
-      page.more = true;
-      break;
-    }
-    bytes += size;
-    auto value = from.values.read(Bytes(stored));
-    if (!value) return std::unexpected(std::move(value.error()));
-    page.entries.push_back({entry->key().ToString(), *std::move(value)});
-  }
-  if (!entry->status().ok()) return from.failed(entry->status(), "scan");
-  return page;
-}
-
 std::size_t size_of(const Result<std::optional<Bytes>>& result) {
   return result && *result ? (*result)->size() : 0;
 }
@@ -145,45 +52,6 @@ std::size_t size_of(const Result<ScanPage>& result) {
 }
 
 std::size_t size_of(const Result<Bytes>& result) { return result ? result->size() : 0; }
-
-/// Waits for what has been answered and is not in RocksDB yet, as far as it is looked at.
-class Reader final : public BlockingReader {
- public:
-  Reader(const Source& from, Committer& committer, SnapshotPointer snapshot)
-      : from_(from), committer_(committer), snapshot_(std::move(snapshot)) {}
-  Result<std::optional<Bytes>> get(ByteView key) override {
-    ++gets_;
-    if (!make_readable(key)) return std::unexpected(readable_.error());
-    return read_one(from_, key, snapshot_);
-  }
-  Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
-                        std::size_t bytes_max) override {
-    if (!make_readable(std::nullopt)) return std::unexpected(readable_.error());
-    return read_page(from_, {Bytes(first), Bytes(last), entries_max, bytes_max}, snapshot_);
-  }
-  std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override {
-    if (!has_all_ && !committer_.are_readable(keys)) return std::vector<Peeked>(keys.size());
-    gets_ += keys.size();
-    return read_small(from_.database, from_.memtables, keys, value_bytes_max);
-  }
-  /// Fails if RocksDB has refused something that was to be read.
-  const Status& readable() const noexcept { return readable_; }
-  std::uint64_t gets() const noexcept { return gets_; }
-
- private:
-  bool make_readable(std::optional<ByteView> key) {
-    if (readable_ && !has_all_) readable_ = committer_.make_readable(key);
-    has_all_ = has_all_ || !key;
-    return readable_.has_value();
-  }
-
-  const Source& from_;
-  Committer& committer_;
-  const SnapshotPointer snapshot_;
-  Status readable_;
-  bool has_all_ = false;
-  std::uint64_t gets_ = 0;
-};
 
 // An environment for RocksDB whose failures are noted in `health`.
 std::unique_ptr<rocksdb::Env> make_environment(const RocksDbOptions& options,
@@ -229,6 +97,7 @@ struct RocksDbEngine::Parts {
   std::unique_ptr<SpaceKeeper> space;
   std::unique_ptr<FileScrubber> files;
 
+  ReadSource source() const { return {*database, *memtables, *values, *committer, *files}; }
   std::uint64_t property(const std::string& name) const {
     std::uint64_t value = 0;
     return database->GetIntProperty(name, &value) ? value : 0;
@@ -280,6 +149,12 @@ class RocksDbEngine::Port final : public Engine {
   void run(ReadJob job, JobCallback done) override {
     read<Bytes>(std::move(done), nullptr, std::move(job));
   }
+  std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override {
+    if (parts_.health->fatal()) return std::vector<Peeked>(keys.size());
+    auto peeked = peek_in_memory(parts_.source(), keys, value_bytes_max);
+    counters_.gets += static_cast<std::uint64_t>(std::ranges::count_if(peeked, &Peeked::is_known));
+    return peeked;
+  }
   std::unique_ptr<Snapshot> snapshot() override {
     // A moment; what RocksDB refuses cannot be in it.
     (void)parts_.committer->make_readable(std::nullopt);
@@ -307,12 +182,11 @@ void RocksDbEngine::Port::read(std::move_only_function<void(Result<R>)> done,
   const auto fatal = parts_.health->fatal();
   const bool sync_failed = fatal && fatal->code == ErrorCode::sync_failed;
   if (!sync_failed && !parts_.readers->full()) {
-    const Source from{*parts_.database, *parts_.memtables, *parts_.values, *parts_.files};
     return parts_.readers->submit(
-        mailbox_, [this, from, &committer = *parts_.committer, handle = handle_of(snapshot),
+        mailbox_, [this, from = parts_.source(), handle = handle_of(snapshot),
                    done = std::move(done), look = std::move(look)]() mutable {
           Result<R> result = fail(ErrorCode::storage_io);
-          Reader reader(from, committer, std::move(handle));
+          Reader reader(from, std::move(handle));
           try {
             result = look(reader);
             // Whatever a job has made of that: it says nothing about what is stored.
@@ -452,6 +326,10 @@ void RocksDbEngine::scan(ByteView first, ByteView last, std::size_t entries_max,
 
 void RocksDbEngine::run(ReadJob job, JobCallback done) {
   port_->run(std::move(job), std::move(done));
+}
+
+std::vector<Peeked> RocksDbEngine::peek(std::span<const Bytes> keys, std::size_t value_bytes_max) {
+  return port_->peek(keys, value_bytes_max);
 }
 
 std::unique_ptr<Snapshot> RocksDbEngine::snapshot() { return port_->snapshot(); }

@@ -99,6 +99,7 @@ class RocksDbEngine final : public Engine {
   void scan(ByteView first, ByteView last, std::size_t entries_max, std::size_t bytes_max,
             const Snapshot* snapshot, ScanCallback done) override;
   void run(ReadJob job, JobCallback done) override;
+  std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override;
   std::unique_ptr<Snapshot> snapshot() override;
   std::string_view name() const override { return "rocksdb"; }
   EngineCounters counters() const override;

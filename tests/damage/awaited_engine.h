@@ -31,6 +31,9 @@ class AwaitedEngine final : public storage::Engine {
   void run(storage::ReadJob job, storage::JobCallback done) override {
     engine_.run(std::move(job), counted(std::move(done)));
   }
+  std::vector<storage::Peeked> peek(std::span<const Bytes> keys, std::size_t bytes_max) override {
+    return engine_.peek(keys, bytes_max);
+  }
   std::unique_ptr<storage::Snapshot> snapshot() override { return engine_.snapshot(); }
   std::string_view name() const override { return engine_.name(); }
 

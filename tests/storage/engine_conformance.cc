@@ -208,6 +208,20 @@ TEST_P(EngineConformance, APeekTellsOfSmallValuesInTheOrderAsked) {
   EXPECT_EQ(joined, Result<Bytes>("12345,-,?,,?,-,12345,"));
 }
 
+TEST_P(EngineConformance, APeekOfTheEngineTellsWhatWasCommittedLastOrNothing) {
+  const std::vector<Bytes> keys = {"never", "k"};
+  for (std::size_t i = 0; i < 60; ++i) {
+    const std::optional<Bytes> value = i % 3 == 2 ? std::optional<Bytes>() : Bytes(i, 'v');
+    ASSERT_TRUE(value ? on().put("k", *value) : on().remove("k"));
+    const std::vector<Peeked> peeked = on().engine().peek(keys, 40);
+    ASSERT_EQ(peeked.size(), keys.size());
+    EXPECT_EQ(peeked[0].value, std::nullopt);
+    if (!peeked[1].is_known) continue;
+    EXPECT_EQ(peeked[1].value, value) << i;
+    EXPECT_LE(value.value_or("").size(), 40u);
+  }
+}
+
 TEST_P(EngineConformance, AJobsErrorIsItsResult) {
   const Result<Bytes> failed =
       on().run([](BlockingReader&) -> Result<Bytes> { return fail(ErrorCode::storage_corrupt); });

@@ -56,7 +56,8 @@ MemoryDiskOptions unhurried() {
   return {.sync_latency_min = microseconds(50),
           .sync_latency_max = microseconds(900),
           .read_latency_max = microseconds(300),
-          .early_visibility_chance = 0.5};
+          .early_visibility_chance = 0.5,
+          .cached_chance = 0.5};
 }
 
 INSTANTIATE_TEST_SUITE_P(

@@ -209,6 +209,29 @@ TEST_F(RocksDbDamage, APeekTakesNothingThatIsDamagedForAbsent) {
   EXPECT_GT(unknown, 0);
 }
 
+// RocksDB tells of a table that is not open as if it had found an empty value there.
+TEST_F(RocksDbDamage, APeekFromTheLoopKnowsWhatHasBeenReadAndGuessesNothing) {
+  options_.open_files_max = 20;
+  fill();
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  const auto peek_at = [&](int number) {
+    return engine_->peek(std::vector<Bytes>{"n" + std::to_string(number)}, 4000).at(0);
+  };
+  int unknown = 0;
+  for (int number = 1000; number < 2000; ++number) {
+    const Peeked cold = peek_at(number);
+    unknown += cold.is_known ? 0 : 1;
+    ASSERT_TRUE(!cold.is_known || cold.value == Bytes(700, 'v')) << number;
+  }
+  EXPECT_GT(unknown, 500);  // no look has read a block
+  int known = 0;
+  for (int number = 1000; number < 2000; ++number) {
+    ASSERT_TRUE(holds(number));
+    known += peek_at(number).value == Bytes(700, 'v') ? 1 : 0;
+  }
+  EXPECT_GT(known, 500);  // not all: tables are closed for others
+}
+
 TEST_F(RocksDbDamage, AReadThatFailsHasTheTableCheckedAtOnce) {
   fill();
   engine_.reset();

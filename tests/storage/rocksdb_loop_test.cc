@@ -90,6 +90,19 @@ TEST_F(RocksDbOnLoop, APeekTellsNothingOlderThanWhatWasAnsweredAndNoReference) {
   }
 }
 
+TEST_F(RocksDbOnLoop, NorDoesAPeekFromTheLoop) {
+  hand_over();
+  const std::vector<Bytes> keys = {"k"};
+  for (std::size_t i = 1; i < 50; ++i) {
+    const Bytes value(i % 10 == 0 ? 9000 : i, 'v');
+    change("k", value);
+    const Peeked peeked = engine_->peek(keys, 4000).at(0);
+    EXPECT_TRUE(!peeked.is_known || peeked.value == value) << i;
+    ASSERT_EQ(read("k"), value);  // RocksDB has it now
+    EXPECT_EQ(engine_->peek(keys, 4000).at(0).is_known, i % 10 != 0) << i;
+  }
+}
+
 TEST_F(RocksDbOnLoop, LargeValuesAndOthersGoToTheThreadAndKeepTheirOrder) {
   hand_over();
   for (int round = 0; round < 30; ++round) {
@@ -107,6 +120,7 @@ TEST_F(RocksDbOnLoop, AFailedWriteEndsService) {
   disk_->heal();
   EXPECT_EQ(commit(2), ErrorCode::sync_failed);
   EXPECT_EQ(get(900).error().code, ErrorCode::sync_failed);
+  EXPECT_FALSE(engine_->peek(std::vector<Bytes>{"never"}, 100).at(0).is_known);
   EXPECT_EQ(engine_->health().error().code, ErrorCode::sync_failed);
   ASSERT_EQ(reopening(), ErrorCode::ok);
   EXPECT_TRUE(holds(900));
