@@ -71,6 +71,12 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   shape(Operation::cas, 50, 1, 100),
                   {"grey", "etcd"},
                   {{per_second, "grey", "etcd", at_least, 4}}});
+  rows.push_back({"counter",
+                  "read and compare-and-swap until it succeeds, 50 clients on one key",
+                  shape(Operation::count, 50, 1, 100),
+                  {"grey", "etcd"},
+                  {}});
+  rows.back().shape.keys = 1;
   rows.push_back({"list",
                   "the 100 keys of a prefix with their values of 100 B, 50 clients",
                   shape(Operation::list, 50, 1, 100),

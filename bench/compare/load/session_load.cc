@@ -96,7 +96,7 @@ void SessionLoad::turn() {
     begun_ = true;
     heard_ = now_;
     meter_.begin(now_);
-    for (std::size_t hand = 0; hand < asked_at_.size(); ++hand) ask(hand);
+    for (std::size_t hand = 0; hand < asked_at_.size(); ++hand) begin_operation(hand);
   } else if (established_ == connected_) {
     heard_ = now_;
     connect_some();
@@ -119,9 +119,13 @@ void SessionLoad::receive(Line& line, ByteView bytes) {
   if (line.session.has_output() && !std::exchange(line.spoke, true)) spoken_.push_back(&line);
 }
 
+void SessionLoad::begin_operation(std::size_t hand) {
+  asked_at_[hand] = now_;
+  ask(hand);
+}
+
 void SessionLoad::begin_call(std::size_t hand, Line& line, protocol::RequestOptions options,
                              const protocol::Body& body) {
-  asked_at_[hand] = now_;
   options.deadline = now_ + answer_max;
   options.context = hand;
   if (const auto sent = line.session.send_request(options, body, instant()); !sent) {
@@ -135,6 +139,10 @@ void SessionLoad::begin_call(std::size_t hand, Line& line, protocol::RequestOpti
 void SessionLoad::on_response(std::size_t hand, const protocol::ResponseView& response) {
   --outstanding_;
   heard_ = now_;
+  if (goes_on(hand, response)) {
+    if (!over_) ask(hand);
+    return;
+  }
   const bool is_ok = response.code == ErrorCode::ok;
   const char* wrong = is_ok ? hear(hand, response.body) : nullptr;
   if (!is_ok) {
@@ -144,7 +152,7 @@ void SessionLoad::on_response(std::size_t hand, const protocol::ResponseView& re
   } else {
     meter_.ended(asked_at_[hand], now_);
   }
-  if (!over_) ask(hand);
+  if (!over_) begin_operation(hand);
 }
 
 void SessionLoad::flush(Line& line) {

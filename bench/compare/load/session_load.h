@@ -31,6 +31,8 @@ class SessionLoad {
   Line& open(std::uint16_t port, const ClientId& client);
   /// Makes the next call of a hand, with begin_call().
   virtual void ask(std::size_t hand) = 0;
+  /// Whether the operation takes another call after this answer: ask() makes it.
+  virtual bool goes_on(std::size_t /*hand*/, const protocol::ResponseView&) { return false; }
   /// Null, or what is wrong with the body of an answer that is ok.
   virtual const char* hear(std::size_t hand, ByteView body) = 0;
   /// Fills in the deadline.
@@ -44,6 +46,7 @@ class SessionLoad {
   void connect_some();
   void receive(Line& line, ByteView bytes);
   void on_response(std::size_t hand, const protocol::ResponseView& response);
+  void begin_operation(std::size_t hand);
   void flush(Line& line);
   void turn();
 

@@ -13,12 +13,13 @@
 namespace grey::compare {
 
 enum class Operation : std::uint8_t {
-  put,   // durable on a majority
-  get,   // linearizable
-  cas,   // replaces a value if it is still the one that was read or written last
-  list,  // the keys of a folder, with their values; linearizable
-  echo,  // sends value_bytes, gets them back
-  send   // sends value_bytes, gets a sign that they have come
+  put,    // durable on a majority
+  get,    // linearizable
+  cas,    // replaces a value if it is still the one that was read or written last
+  count,  // reads a value and replaces it by a cas, anew until nobody else was faster
+  list,   // the keys of a folder, with their values; linearizable
+  echo,   // sends value_bytes, gets them back
+  send    // sends value_bytes, gets a sign that they have come
 };
 
 struct Shape {

@@ -68,6 +68,18 @@ struct Listing : Getting {
   }
 };
 
+void swap_if_unchanged(const Bytes& key, std::int64_t revision, const Bytes& value,
+                       rpc::TxnRequest& request) {
+  request.Clear();
+  rpc::Compare& compare = *request.add_compare();
+  compare.set_target(rpc::Compare::MOD);
+  compare.set_key(key);
+  compare.set_mod_revision(revision);
+  rpc::PutRequest& put = *request.add_success()->mutable_request_put();
+  put.set_key(key);
+  put.set_value(value);
+}
+
 /// Replaces a value if its revision is still the one of our last write.
 struct Swapping {
   using Service = rpc::KV;
@@ -85,20 +97,44 @@ struct Swapping {
   void ask(std::size_t hand, Request& request) {
     const std::uint64_t number = keys.next(hand);
     under_way[hand] = number;
-    const Bytes key = Bytes(key_name(number));
-    request.Clear();
-    rpc::Compare& compare = *request.add_compare();
-    compare.set_target(rpc::Compare::MOD);
-    compare.set_key(key);
-    compare.set_mod_revision(revisions[number]);
-    rpc::PutRequest& put = *request.add_success()->mutable_request_put();
-    put.set_key(key);
-    put.set_value(value);
+    swap_if_unchanged(Bytes(key_name(number)), revisions[number], value, request);
   }
   const char* hear(std::size_t hand, const Response& response) {
     if (!response.succeeded()) return "the key has another revision";
     revisions[under_way[hand]] = response.header().revision();
     return nullptr;
+  }
+};
+
+/// Reads the one key, and replaces it if nobody else has meanwhile. A transaction that finds it
+/// changed reads it anew, which saves the next try a call.
+struct Counting {
+  using Service = rpc::KV;
+  using Request = rpc::TxnRequest;
+  using Response = rpc::TxnResponse;
+  Bytes value;
+  std::vector<std::int64_t> revisions;  // that each hand has read; 0: none yet
+
+  auto start(rpc::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
+             grpc::CompletionQueue* queue) {
+    return stub.AsyncTxn(context, request, queue);
+  }
+  void ask(std::size_t hand, Request& request) {
+    const Bytes key = Bytes(key_name(0));
+    request.Clear();
+    if (revisions[hand] != 0) swap_if_unchanged(key, revisions[hand], value, request);
+    rpc::RequestOp& read = revisions[hand] != 0 ? *request.add_failure() : *request.add_success();
+    read.mutable_request_range()->set_key(key);
+  }
+  bool goes_on(std::size_t hand, const Response& response) {
+    const bool has_read =
+        response.responses_size() == 1 && response.responses(0).response_range().kvs_size() == 1;
+    revisions[hand] = has_read ? response.responses(0).response_range().kvs(0).mod_revision() : 0;
+    return has_read;
+  }
+  const char* hear(std::size_t, const Response& response) {
+    const bool has_put = response.responses_size() == 1 && response.responses(0).has_response_put();
+    return has_put ? nullptr : "the key has no value";
   }
 };
 
@@ -150,8 +186,12 @@ class Etcd final : public System {
       Listing listing{{KeyOrder(shape), shape.value_bytes}};
       return GrpcLoad(listing, meter).run(leader_, shape);
     }
+    const auto hands = static_cast<std::size_t>(shape.connections * shape.depth);
+    if (shape.operation == Operation::count) {
+      Counting counting{value, std::vector<std::int64_t>(hands)};
+      return GrpcLoad(counting, meter).run(leader_, shape);
+    }
     if (shape.operation == Operation::cas) {
-      const auto hands = static_cast<std::size_t>(shape.connections * shape.depth);
       revisions_.resize(shape.keys);
       Swapping swapping{OwnKeys(shape, hands), value, revisions_,
                         std::vector<std::uint64_t>(hands)};

@@ -1,6 +1,8 @@
 #include "bench/compare/peers/grey_calls.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "base/check.h"
 #include "base/random.h"
@@ -56,18 +58,19 @@ class StoreCalls final : public SessionLoad {
   struct Hand {
     std::uint64_t key = 0;
     OperationId operation;
+    std::optional<OperationId> read;  // a count has read this version, and swaps next
   };
 
   void ask(std::size_t number) override {
     Client& client = clients_[number / static_cast<std::size_t>(shape_.depth)];
     Hand& hand = hands_[number];
-    const bool swaps = shape_.operation == Operation::cas;
-    hand.key = swaps ? own_keys_.next(number) : keys_.next();
+    const bool swaps = shape_.operation == Operation::cas || hand.read;
+    if (!hand.read) hand.key = swaps ? own_keys_.next(number) : keys_.next();
     const ShortBytes key = key_name(hand.key);
     protocol::RequestOptions options{.reply_bytes_max = 1024, .tenant = tenant};
     Line& line = *client.lines.at(homes_[hand.key]);
     head_.clear();
-    if (shape_.operation == Operation::get) {
+    if (shape_.operation == Operation::get || (shape_.operation == Operation::count && !swaps)) {
       options.method = protocol::method::get;
       options.reply_bytes_max += static_cast<std::uint32_t>(shape_.value_bytes);
       protocol::encode_head(protocol::GetRequest{.key = key}, head_);
@@ -87,7 +90,7 @@ class StoreCalls final : public SessionLoad {
     const protocol::WireWindow window = {epoch_, {}, std::uint64_t{1} << 20};
     if (swaps) {
       options.method = protocol::method::cas;
-      const OperationId expected = versions_[hand.key];
+      const OperationId expected = hand.read ? *hand.read : versions_[hand.key];
       using Expect = protocol::CasRequest::Expect;
       protocol::encode_head(
           protocol::CasRequest{.key = key,
@@ -105,6 +108,17 @@ class StoreCalls final : public SessionLoad {
           head_);
     }
     begin_call(number, line, options, {head_, value_});
+  }
+
+  bool goes_on(std::size_t number, const protocol::ResponseView& response) override {
+    if (shape_.operation != Operation::count) return false;
+    Hand& hand = hands_[number];
+    if (std::exchange(hand.read, {})) return response.code == ErrorCode::precondition_failed;
+    if (response.code != ErrorCode::ok) return false;
+    protocol::GetReply got;
+    GREY_CHECK(protocol::decode(response.body, protocol::DataLimits{}, got) == ErrorCode::ok);
+    hand.read = got.version;
+    return true;
   }
 
   const char* hear(std::size_t number, ByteView body) override {

@@ -27,6 +27,8 @@ Result<std::vector<std::shared_ptr<grpc::Channel>>> open_channels(const std::str
 ///       Service::Stub&, grpc::ClientContext*, const Request&, grpc::CompletionQueue*);
 ///   void ask(std::size_t hand, Request&);                      fills in the next request
 ///   const char* hear(std::size_t hand, const Response&);       null, or what is wrong
+/// and, if an operation may take several calls,
+///   bool goes_on(std::size_t hand, const Response&);           before hear(): ask() for the next
 /// where a hand is one of the connections * depth that each have one operation under way.
 template <typename Method>
 class GrpcLoad {
@@ -45,7 +47,7 @@ class GrpcLoad {
       }
     }
     meter_.begin(clock_.now());
-    for (Call& call : calls_) ask(call);
+    for (Call& call : calls_) begin_operation(call);
     bool over = false;
     while (!over || outstanding_ > 0) {
       void* tag = nullptr;
@@ -71,17 +73,26 @@ class GrpcLoad {
     std::unique_ptr<grpc::ClientAsyncResponseReader<typename Method::Response>> reader;
   };
 
+  void begin_operation(Call& call) {
+    call.asked_at = clock_.now();
+    ask(call);
+  }
   void ask(Call& call) {
     method_.ask(call.hand, call.request);
     call.context.emplace();
     call.context->set_deadline(std::chrono::system_clock::now() + grpc_answer_max);
-    call.asked_at = clock_.now();
     call.reader = method_.start(*call.stub, &*call.context, call.request, &queue_);
     call.reader->Finish(&call.response, &call.status, &call);
     ++outstanding_;
   }
   void hear(Call& call, bool over) {
     --outstanding_;
+    if constexpr (requires { &Method::goes_on; }) {
+      if (call.status.ok() && method_.goes_on(call.hand, call.response)) {
+        if (!over) ask(call);
+        return;
+      }
+    }
     const char* wrong = call.status.ok() ? method_.hear(call.hand, call.response) : nullptr;
     if (!call.status.ok()) {
       meter_.failed(call.status.error_message());
@@ -90,7 +101,7 @@ class GrpcLoad {
     } else {
       meter_.ended(call.asked_at, clock_.now());
     }
-    if (!over) ask(call);
+    if (!over) begin_operation(call);
   }
 
   Method& method_;
