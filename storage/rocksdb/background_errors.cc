@@ -32,7 +32,7 @@ BackgroundErrors::BackgroundErrors(std::shared_ptr<Health> health, std::shared_p
                                    Report report)
     : health_(std::move(health)), mailbox_(std::move(mailbox)), report_(std::move(report)) {}
 
-// Called with RocksDB's mutex held: nothing here blocks.
+// Called on the thread that has failed, before RocksDB stops writes: nothing here blocks.
 void BackgroundErrors::OnBackgroundError(rocksdb::BackgroundErrorReason reason,
                                          rocksdb::Status* status) {
   Error error = to_error(*status, reason_text(reason));

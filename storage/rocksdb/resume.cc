@@ -32,7 +32,12 @@ Status resume(rocksdb::DB& database) {
   const auto room = write_probe(files, path);
   files.DeleteFile(path, rocksdb::IOOptions(), nullptr).PermitUncheckedError();
   if (!room.ok()) return std::unexpected(to_error(room, "trying whether there is room again"));
-  const auto resumed = database.Resume();
+  // Background work tells listeners of a failure before RocksDB itself takes note of it. In
+  // between, Resume() would find nothing to do, and the next write be refused although there is
+  // room. To pause is the way to wait until that work has ended.
+  auto resumed = database.PauseBackgroundWork();
+  if (resumed.ok()) resumed = database.ContinueBackgroundWork();
+  if (resumed.ok()) resumed = database.Resume();
   if (!resumed.ok()) return std::unexpected(to_error(resumed, "resuming"));
   return {};
 }

@@ -13,7 +13,7 @@
 namespace grey::storage {
 
 /// Fails, with RocksDB as it was, while the device takes no new file (storage_full, or what it
-/// says); otherwise whether it resumed. Blocks for one flush.
+/// says); otherwise whether it resumed. Blocks for the background work under way, and one flush.
 Status resume(rocksdb::DB& database);
 
 /// Whether a write may be tried: fails with what ended service, or with why it still cannot be
