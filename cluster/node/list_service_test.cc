@@ -269,6 +269,23 @@ TEST(ListService, AMajorityIsAskedAndTheThirdInPlaceOfOneThatIsSilent) {
   w.process(1).resume();
 }
 
+TEST(ListService, ANodeInDoubtIsNotWaitedFor) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  w.fill(*client, "k", 10);
+  w.world.run_for(5s);
+  w.process(2).pause();  // whom node 1 prefers
+  const PeerLinks& links = w.process(1).node().peers();
+  ASSERT_TRUE(w.world.run_until([&] { return !links.reachable(2); }, 10s));
+  ASSERT_TRUE(links.is_connected(2));
+  const MonotonicTime before = w.world.now();
+  EXPECT_EQ(w.list(*client, {}).in_order.size(), 10u);
+  EXPECT_LT(w.world.now() - before, ListingLimits().settle_time);
+  EXPECT_EQ(w.counters(1).scans, 2u);
+  w.process(2).resume();
+}
+
 TEST(ListService, TheThirdIsAskedAtOnceInPlaceOfOneThatCannotRead) {
   ListWorld w;
   ASSERT_TRUE(w.start());
