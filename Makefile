@@ -63,8 +63,10 @@ deps:
 build: deps
 	@$(call compile,$(PRESET))
 
-demo: PRESET = release
-demo: build
+# Only the programs that a user has: tests, simulators and benchmarks are two thirds of a build.
+demo: deps
+	@cmake --preset release
+	@cmake --build build/release -j $(JOBS) --target grey-demo greyd greyctl
 	@build/release/apps/grey_demo/grey-demo
 
 # Nothing is compiled here, so that it can run as root over what somebody else built.

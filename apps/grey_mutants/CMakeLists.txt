@@ -12,8 +12,6 @@ grey_program(grey-mutants SOURCES ${mutant_sources}
   COMPILED_IN sim cluster_register
   LIBS CLI11::CLI11 nlohmann_json::nlohmann_json)
 target_compile_definitions(grey-mutants PRIVATE GREY_PLANTED_BUGS)
-# The definition is not in the shared precompiled header.
-set_target_properties(grey-mutants PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 foreach(bug read_without_identity_round accept_ignores_promise promise_not_persisted
             in_doubt_by_last_attempt local_clock_hides_value repair_learns_unchosen
             purge_without_convergence purge_by_majority votes_while_recovering
