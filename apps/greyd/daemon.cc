@@ -170,6 +170,10 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
     if (error.code == ErrorCode::storage_corrupt) return process.fail_with(error);
     logger.error("scrub: {}", error.message());
   };
+  // No warnings of the node's: some come in good health, and errors come the two ways above.
+  options.on_note = [&notes = log.logger("rocksdb")](std::string_view line) {
+    notes.info("{}", line);
+  };
   auto database = open_database(*directory, options, transport, suspicion, logger);
   if (!database) return refuse(database.error());
   const std::unique_ptr<storage::RocksDbEngine> engine = std::move(database->engine);

@@ -73,23 +73,6 @@ class WatchedFile final : public rocksdb::FSWritableFileOwnerWrapper {
   FileReport report_;
 };
 
-// What RocksDB notes for people (the file LOG). It asserts that nothing is written to a file after
-// a write has failed, and then does just that with this one, so that a full device would abort the
-// process: such a failure stays here.
-class NotesFile final : public rocksdb::FSWritableFileOwnerWrapper {
- public:
-  using FSWritableFileOwnerWrapper::FSWritableFileOwnerWrapper;
-  IOStatus Append(const rocksdb::Slice& data, const IOOptions& options,
-                  IODebugContext* context) override {
-    target()->Append(data, options, context).PermitUncheckedError();
-    return IOStatus::OK();
-  }
-  IOStatus Append(const rocksdb::Slice& data, const IOOptions& options,
-                  const rocksdb::DataVerificationInfo&, IODebugContext* context) override {
-    return Append(data, options, context);
-  }
-};
-
 class WatchedDirectory final : public rocksdb::FSDirectoryWrapper {
  public:
   WatchedDirectory(std::unique_ptr<rocksdb::FSDirectory> directory, FileReport report)
@@ -128,12 +111,6 @@ class FileWatch final : public rocksdb::FileSystemWrapper {
                              IODebugContext* context) override {
     return wrap(path, file, target()->ReuseWritableFile(path, old_path, options, file, context));
   }
-  IOStatus NewLogger(const std::string& path, const IOOptions& options,
-                     std::shared_ptr<rocksdb::Logger>* logger, IODebugContext* context) override {
-    // The usual one, on a file from here.
-    // NOLINTNEXTLINE(bugprone-parent-virtual-call): the wrapper's would open it underneath
-    return FileSystem::NewLogger(path, options, logger, context);
-  }
   IOStatus NewDirectory(const std::string& path, const IOOptions& options,
                         std::unique_ptr<rocksdb::FSDirectory>* directory,
                         IODebugContext* context) override {
@@ -149,11 +126,7 @@ class FileWatch final : public rocksdb::FileSystemWrapper {
   IOStatus wrap(const std::string& path, std::unique_ptr<rocksdb::FSWritableFile>* file,
                 IOStatus status) const {
     if (!status.ok()) return status;
-    if (path.ends_with("/LOG")) {
-      *file = std::make_unique<NotesFile>(std::move(*file));
-    } else {
-      *file = std::make_unique<WatchedFile>(std::move(*file), FileReport(path, health_));
-    }
+    *file = std::make_unique<WatchedFile>(std::move(*file), FileReport(path, health_));
     return status;
   }
 

@@ -1,8 +1,7 @@
 // A file system for RocksDB that notices what RocksDB's statuses do not tell apart and must not be
 // tried again:
 //  - a failed fsync of any file: the kernel may have dropped the data and marked the pages clean,
-//  so
-//    that a retry "succeeds" and loses it (Rebello et al., "Can applications recover from fsync
+//    so that a retry "succeeds" and loses it (Rebello et al., "Can applications recover from fsync
 //    failures?", 2020);
 //  - a failed write of the journal: nobody knows how much of it is there.
 // Both end service until the node starts again and recovers the journal.

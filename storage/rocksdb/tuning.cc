@@ -6,6 +6,7 @@
 
 #include "storage/rocksdb/file_checksum.h"
 #include "storage/rocksdb/memtable.h"
+#include "storage/rocksdb/notes.h"
 
 namespace grey::storage {
 namespace {
@@ -73,9 +74,7 @@ void tune_background(rocksdb::Options& to, const RocksDbOptions& from) {
   // No background thread that wakes up only to print statistics.
   to.stats_dump_period_sec = 0;
   to.stats_persist_period_sec = 0;
-  to.keep_log_file_num = 4;
-  to.max_log_file_size = 4u << 20;
-  to.info_log_level = rocksdb::WARN_LEVEL;
+  to.info_log = std::make_shared<Notes>(from.on_note);
 }
 
 }  // namespace

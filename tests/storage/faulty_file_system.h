@@ -177,13 +177,6 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
     return status;
   }
 
-  /// The usual one, on a file of this object.
-  rocksdb::IOStatus NewLogger(const std::string& path, const rocksdb::IOOptions& options,
-                              std::shared_ptr<rocksdb::Logger>* logger,
-                              rocksdb::IODebugContext* context) override {
-    return FileSystem::NewLogger(path, options, logger, context);
-  }
-
   rocksdb::IOStatus GetFreeSpace(const std::string&, const rocksdb::IOOptions&,
                                  std::uint64_t* free_bytes, rocksdb::IODebugContext*) override {
     const std::lock_guard lock(mutex_);

@@ -89,13 +89,11 @@ TEST_F(RocksDbFaults, ABrokenDeviceEndsCommitsButNotReads) {
   EXPECT_EQ(commit(4), ErrorCode::ok);
 }
 
-// RocksDB keeps a log for people, too, and goes on writing it when that has failed.
-TEST_F(RocksDbFaults, ANoteForPeopleThatCannotBeWrittenEndsNothing) {
+// It would go on writing a log of its own after that has failed, and abort over it.
+TEST_F(RocksDbFaults, RocksDbKeepsNoLogForPeople) {
   EXPECT_EQ(commit(1), ErrorCode::ok);
-  disk_->set({"/LOG", IOStatus::NoSpace("No space left on device")});
-  for (int i = 0; i < 3; ++i) ASSERT_EQ(reopening(), ErrorCode::ok);
-  EXPECT_EQ(commit(2), ErrorCode::ok);
-  EXPECT_TRUE(holds(1));
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  EXPECT_TRUE(files("/LOG").empty());
 }
 
 TEST_F(RocksDbFaults, ALargeValueFailsAsACommitDoes) {
