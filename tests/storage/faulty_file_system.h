@@ -72,6 +72,11 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
     const std::lock_guard lock(mutex_);
     power_is_cut_ = true;
   }
+  /// The same, but only when the journal has been written and is about to be synced.
+  void cut_power_before_next_sync() {
+    const std::lock_guard lock(mutex_);
+    cuts_before_sync_ = true;
+  }
   /// After the process has died: every file loses a random part of what was not synced. Where that
   /// was written over something older, sectors of the older are there again.
   void restore_power(Random& random) {
@@ -228,7 +233,7 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
     }
     rocksdb::IOStatus Sync(const rocksdb::IOOptions& options,
                            rocksdb::IODebugContext* context) override {
-      if (path_.ends_with(".journal")) owner_.wait_if_held();
+      if (path_.ends_with(".journal")) owner_.before_journal_sync();
       const FileFault fault = owner_.fault_of(path_);
       if (!fault.sync.ok()) return fault.sync;
       auto status = target()->Sync(options, context);
@@ -321,13 +326,14 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
     overwritten_too_early_ += std::filesystem::exists(list) || unsynced_names_.contains(list);
     overwritten_[path].push_back({offset, std::move(before)});
   }
-  void wait_if_held() {
+  void before_journal_sync() {
     std::unique_lock lock(mutex_);
     ++journal_syncs_;
     ++waiting_;
     if (held_) changed_.notify_all();
     changed_.wait(lock, [this] { return !held_; });
     --waiting_;
+    power_is_cut_ |= std::exchange(cuts_before_sync_, false);
   }
 
   mutable std::mutex mutex_;
@@ -339,6 +345,7 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
       unsynced_names_;  // what was there before, if anything
   int overwritten_too_early_ = 0;
   bool power_is_cut_ = false;
+  bool cuts_before_sync_ = false;
   std::uint64_t lost_bytes_ = 0;
   std::uint64_t free_bytes_ = std::uint64_t{1} << 40;
   bool held_ = false;

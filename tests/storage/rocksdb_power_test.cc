@@ -26,6 +26,11 @@ class RocksDbPower : public RocksDbWriters {
       }
     });
   }
+  // By chance it seldom goes between a write and its sync. A commit has to follow.
+  void cut_power(int round) {
+    if (round % 2 == 0) return disk_->cut_power_before_next_sync();
+    disk_->cut_power();
+  }
   // The numbers of the batches that are there; fails if one is there in part.
   std::set<std::uint32_t> recovered() {
     std::optional<Result<ScanPage>> page;
@@ -63,7 +68,8 @@ TEST_P(RocksDbPower, ACutLosesNothingThatWasSynced) {
       start(next++, random.chance(sync_chance) ? Durability::sync : Durability::buffered);
       executor_.run_until([&] { return next - first - completed_ < under_way_max; });
     }
-    disk_->cut_power();
+    cut_power(round);
+    start(next++, Durability::sync);
     executor_.run_until([&] { return completed_ == next - first; });
     engine_.reset();
     disk_->restore_power(random);
@@ -137,7 +143,9 @@ TEST_P(RocksDbPower, ACutLosesNoValueThatStaysInTheJournal) {
     completed_ = 0;
     std::size_t started = 0;
     const auto cut_at = random.between(1, 300);
-    while (completed_ < cut_at) {
+    for (bool is_last = false; !is_last;) {
+      is_last = completed_ >= cut_at;
+      if (is_last) cut_power(round);
       const std::uint64_t key = random.below(keys);
       const std::size_t bytes = std::array{20, 5'000, 9'000, 30'000}[random.below(4)];
       const Bytes value = std::to_string(++written) + Bytes(bytes, static_cast<char>('a' + key));
@@ -153,7 +161,6 @@ TEST_P(RocksDbPower, ACutLosesNoValueThatStaysInTheJournal) {
       });
       executor_.run_until([&] { return started - completed_ < under_way_max; });
     }
-    disk_->cut_power();
     executor_.run_until([&] { return completed_ == started; });
     engine_.reset();
     disk_->restore_power(random);
@@ -168,6 +175,7 @@ TEST_P(RocksDbPower, ACutLosesNoValueThatStaysInTheJournal) {
       possible[key] = {*value};
     }
   }
+  EXPECT_GT(disk_->lost_bytes(), 0u) << "the cuts did lose something";
   EXPECT_EQ(disk_->overwritten_too_early(), 0);
   std::size_t files = 0;
   for (const auto& entry : std::filesystem::directory_iterator(path_)) {
