@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-struct CircuitBreakerTest : testing::Test {
+struct CircuitBreakerTest : ::testing::Test {
   Random random{1};
   MonotonicTime now{1000s};
   CircuitBreaker breaker;

@@ -31,7 +31,7 @@ std::string hex_of(const Hash128& hash) {
   return out;
 }
 
-ReplicaView view_of(const protocol::ExplainedReplica& told) {
+ReplicaView replica_view_of(const protocol::ExplainedReplica& told) {
   ReplicaView view;
   view.node = told.node;
   view.state = static_cast<HeldState>(told.state);
@@ -58,7 +58,7 @@ ExplainResult result_of(const Bytes& body) {
   out.outlook = static_cast<ReadOutlook>(reply.outlook);
   out.sentence = reply.sentence;
   for (const protocol::ExplainedReplica& told : reply.replicas) {
-    out.replicas.push_back(view_of(told));
+    out.replicas.push_back(replica_view_of(told));
   }
   return out;
 }

@@ -8,15 +8,15 @@
 namespace grey::protocol {
 namespace {
 
-constexpr DataLimits limits{.key_bytes_max = 8, .value_bytes_max = 16};
+constexpr DataLimits explain_limits{.key_bytes_max = 8, .value_bytes_max = 16};
 
-Bytes request_bytes(ByteView key) {
+Bytes explain_request_bytes(ByteView key) {
   Bytes body;
   encode_head(ExplainRequest{key}, body);
   return body;
 }
 
-Bytes sample_reply(std::string_view sentence = "a read would succeed") {
+Bytes sample_explanation(std::string_view sentence = "a read would succeed") {
   ExplainReply reply;
   reply.round_seen = 9;
   reply.token = ~std::uint64_t{0};
@@ -40,17 +40,18 @@ Bytes sample_reply(std::string_view sentence = "a read would succeed") {
 }
 
 TEST(ExplainMessages, ARequestIsCheckedAgainstTheLimits) {
-  const Bytes longest = request_bytes("12345678");  // what is decoded refers to it
+  const Bytes longest = explain_request_bytes("12345678");  // what is decoded refers to it
   ExplainRequest out;
-  ASSERT_EQ(decode(longest, limits, out), ErrorCode::ok);
+  ASSERT_EQ(decode(longest, explain_limits, out), ErrorCode::ok);
   EXPECT_EQ(out.key, "12345678");
-  EXPECT_EQ(decode(request_bytes("123456789"), limits, out), ErrorCode::key_too_large);
-  EXPECT_EQ(decode(request_bytes(""), limits, out), ErrorCode::bad_request);
-  EXPECT_EQ(decode("", limits, out), ErrorCode::bad_request);
+  EXPECT_EQ(decode(explain_request_bytes("123456789"), explain_limits, out),
+            ErrorCode::key_too_large);
+  EXPECT_EQ(decode(explain_request_bytes(""), explain_limits, out), ErrorCode::bad_request);
+  EXPECT_EQ(decode("", explain_limits, out), ErrorCode::bad_request);
 }
 
 TEST(ExplainMessages, AReplySurvivesTheWire) {
-  const Bytes body = sample_reply();
+  const Bytes body = sample_explanation();
   ExplainReply out;
   ASSERT_EQ(decode(body, out), ErrorCode::ok);
   EXPECT_EQ(out.round_seen, 9u);
@@ -76,7 +77,7 @@ TEST(ExplainMessages, AReplySurvivesTheWire) {
 
 TEST(ExplainMessages, LongTextsAreCutAndNotRefused) {
   const std::string text(limit::explained_text_bytes + 7, 'x');
-  const Bytes body = sample_reply(text);
+  const Bytes body = sample_explanation(text);
   ExplainReply out;
   ASSERT_EQ(decode(body, out), ErrorCode::ok);
   EXPECT_EQ(out.sentence.size(), limit::explained_text_bytes);
@@ -91,7 +92,7 @@ TEST(ExplainMessages, MoreReplicasThanThereCanBeAreRefused) {
 }
 
 TEST(ExplainMessages, WhateverComesIsDecodedOrRefused) {
-  const Bytes whole = sample_reply();
+  const Bytes whole = sample_explanation();
   Random random(1);
   ExplainReply out;
   for (std::size_t size = 0; size < whole.size(); ++size) {

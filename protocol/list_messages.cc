@@ -38,7 +38,7 @@ std::optional<ByteView> read_bound(Reader& in) noexcept {
   return in.read_bin();
 }
 
-ErrorCode finish(const Reader& in, ErrorCode malformed) noexcept {
+ErrorCode finish_listing(const Reader& in, ErrorCode malformed) noexcept {
   return in.ok() && in.at_end() ? ErrorCode::ok : malformed;
 }
 
@@ -78,7 +78,7 @@ ErrorCode decode(ByteView body, const DataLimits& limits, ListRequest& out) noex
   in.skip_rest(fields, request_fields);
   in.skip_rest(parts, 1);
   if (out.keys_max == 0) in.reject();
-  if (const ErrorCode error = finish(in, ErrorCode::bad_request); error != ErrorCode::ok) {
+  if (const ErrorCode error = finish_listing(in, ErrorCode::bad_request); error != ErrorCode::ok) {
     return error;
   }
   const bool too_large =
@@ -119,7 +119,7 @@ ErrorCode decode(ByteView body, const DataLimits& limits, ListReply& out) {
   out.continuation = read_bound(in);
   in.skip_rest(fields, reply_fields);
   in.skip_rest(parts, 1);
-  const ErrorCode error = finish(in, ErrorCode::bad_envelope);
+  const ErrorCode error = finish_listing(in, ErrorCode::bad_envelope);
   if (error != ErrorCode::ok) return error;
   if (is_too_large(out.continuation, limits.key_bytes_max)) return ErrorCode::bad_envelope;
   for (const ListEntry& entry : out.entries) {

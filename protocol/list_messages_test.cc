@@ -8,7 +8,7 @@
 namespace grey::protocol {
 namespace {
 
-constexpr DataLimits limits{.key_bytes_max = 8, .value_bytes_max = 16};
+constexpr DataLimits list_limits{.key_bytes_max = 8, .value_bytes_max = 16};
 
 Bytes request_bytes(const ListRequest& request) {
   Bytes body;
@@ -31,7 +31,7 @@ TEST(ListMessages, ARequestSurvivesTheWire) {
     for (const bool with_values : {false, true}) {
       const Bytes body = request_bytes({"pre", after, 77, with_values});
       ListRequest out;
-      ASSERT_EQ(decode(body, limits, out), ErrorCode::ok);
+      ASSERT_EQ(decode(body, list_limits, out), ErrorCode::ok);
       EXPECT_EQ(out.prefix, "pre");
       EXPECT_EQ(out.after, after);
       EXPECT_EQ(out.keys_max, 77u);
@@ -42,20 +42,20 @@ TEST(ListMessages, ARequestSurvivesTheWire) {
 
 TEST(ListMessages, ARequestIsCheckedAgainstTheLimits) {
   ListRequest out;
-  EXPECT_EQ(decode(request_bytes({"12345678"}), limits, out), ErrorCode::ok);
-  EXPECT_EQ(decode(request_bytes({"123456789"}), limits, out), ErrorCode::key_too_large);
-  EXPECT_EQ(decode(request_bytes({"", "123456789"}), limits, out), ErrorCode::key_too_large);
-  EXPECT_EQ(decode(request_bytes({"", {}, 0}), limits, out), ErrorCode::bad_request);
+  EXPECT_EQ(decode(request_bytes({"12345678"}), list_limits, out), ErrorCode::ok);
+  EXPECT_EQ(decode(request_bytes({"123456789"}), list_limits, out), ErrorCode::key_too_large);
+  EXPECT_EQ(decode(request_bytes({"", "123456789"}), list_limits, out), ErrorCode::key_too_large);
+  EXPECT_EQ(decode(request_bytes({"", {}, 0}), list_limits, out), ErrorCode::bad_request);
   Bytes unknown_flag;
   msgpack::Writer(unknown_flag).array(1).array(4).bin("").nil().uint(1).uint(2);
-  EXPECT_EQ(decode(unknown_flag, limits, out), ErrorCode::bad_request);
+  EXPECT_EQ(decode(unknown_flag, list_limits, out), ErrorCode::bad_request);
 }
 
 TEST(ListMessages, AReplySurvivesTheWire) {
   Bytes body;
   encode(sample_reply(), body);
   ListReply out;
-  ASSERT_EQ(decode(body, limits, out), ErrorCode::ok);
+  ASSERT_EQ(decode(body, list_limits, out), ErrorCode::ok);
   EXPECT_EQ(out.round_seen, 9u);
   ASSERT_EQ(out.entries.size(), 2u);
   EXPECT_EQ(out.entries[0].key, "a");
@@ -72,7 +72,7 @@ TEST(ListMessages, ElementsOfALaterVersionArePassedOver) {
   out.array(1).array(4).bin("k").array(3).bin(Bytes(16, '\1')).uint(1).nil().nil().uint(5);
   out.nil().str("later").nil();
   ListReply reply;
-  ASSERT_EQ(decode(body, limits, reply), ErrorCode::ok);
+  ASSERT_EQ(decode(body, list_limits, reply), ErrorCode::ok);
   EXPECT_EQ(reply.entries.at(0).key, "k");
 }
 
@@ -81,7 +81,7 @@ TEST(ListMessages, AReplyIsCheckedAgainstTheLimits) {
     Bytes body;
     encode(reply, body);
     ListReply out;
-    return decode(body, limits, out);
+    return decode(body, list_limits, out);
   };
   EXPECT_EQ(outcome({.entries = {{"123456789", {{1, 1}, 1}, {}}}}), ErrorCode::key_too_large);
   EXPECT_EQ(outcome({.entries = {{"k", {{1, 1}, 1}, "01234567890123456"}}}),
@@ -103,16 +103,16 @@ TEST(ListMessages, DamagedBytesAreRefusedOrHarmless) {
     for (std::size_t size = 0; size < whole.size(); ++size) {
       ListRequest request;
       ListReply out;
-      EXPECT_NE(decode(ByteView(whole).substr(0, size), limits, request), ErrorCode::ok);
-      EXPECT_NE(decode(ByteView(whole).substr(0, size), limits, out), ErrorCode::ok);
+      EXPECT_NE(decode(ByteView(whole).substr(0, size), list_limits, request), ErrorCode::ok);
+      EXPECT_NE(decode(ByteView(whole).substr(0, size), list_limits, out), ErrorCode::ok);
     }
     for (std::size_t bit = 0; bit < 8 * whole.size(); ++bit) {
       Bytes damaged = whole;
       damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << bit % 8));
       ListReply out;
-      if (decode(damaged, limits, out) != ErrorCode::ok) continue;
+      if (decode(damaged, list_limits, out) != ErrorCode::ok) continue;
       for (const ListEntry& entry : out.entries) {
-        EXPECT_TRUE(!entry.key.empty() && entry.key.size() <= limits.key_bytes_max);
+        EXPECT_TRUE(!entry.key.empty() && entry.key.size() <= list_limits.key_bytes_max);
       }
     }
   }

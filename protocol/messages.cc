@@ -88,7 +88,7 @@ constexpr std::size_t uint_bytes(std::uint64_t v) noexcept {
   return v < 0x80 ? 1 : v <= 0xff ? 2 : v <= 0xffff ? 3 : v <= 0xffffffff ? 5 : 9;
 }
 
-char* put_id(char* to, std::uint64_t high, std::uint64_t low) noexcept {
+char* put_halves(char* to, std::uint64_t high, std::uint64_t low) noexcept {
   to = msgpack::put_bin_header(to, 16);
   store_be(to, high);
   store_be(to + 8, low);
@@ -106,7 +106,7 @@ char* put_cut(char* to, std::string_view text, std::size_t size_max) noexcept {
 char* put_trace(char* to, const TraceContext& trace) noexcept {
   if (!trace) return msgpack::put_nil(to);
   to = msgpack::put_array_header(to, 4);
-  to = put_id(to, trace.trace_id_high, trace.trace_id_low);
+  to = put_halves(to, trace.trace_id_high, trace.trace_id_low);
   to = msgpack::put_uint(to, trace.span_id);
   to = msgpack::put_uint(to, trace.parent_span_id);
   const bool fits = !trace.baggage.empty() && trace.baggage.size() <= limit::baggage_bytes;
@@ -281,7 +281,7 @@ char* encode_head(const RequestView& request, char* to) noexcept {
   to = put_trace(to, request.trace);
   if (!request.idempotency) return msgpack::put_nil(to);
   to = msgpack::put_array_header(to, 2);
-  to = put_id(to, request.idempotency.client.high, request.idempotency.client.low);
+  to = put_halves(to, request.idempotency.client.high, request.idempotency.client.low);
   return msgpack::put_uint(to, request.idempotency.sequence);
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr msgpack::Limits limits;
+constexpr msgpack::Limits default_limits;
 
 template <typename Encode>
 Bytes encoded(Encode encode_into) {
@@ -32,7 +32,7 @@ json id16(char fill) { return json::binary(std::vector<std::uint8_t>(16, fill));
 template <typename Message>
 ErrorCode error_of(const json& value) {
   Message message;
-  return decode(packed(value), limits, message);
+  return decode(packed(value), default_limits, message);
 }
 
 const json valid_request = {16, 5, 300, 1500, 4096, "acme", nullptr, nullptr, {"body"}};
@@ -64,7 +64,7 @@ TEST(Messages, RequestHeadIsWhatTheSpecificationSays) {
   EXPECT_EQ(value[8], json({"body"}));
 
   RequestView back;
-  ASSERT_EQ(decode(envelope, limits, back), ErrorCode::ok);
+  ASSERT_EQ(decode(envelope, default_limits, back), ErrorCode::ok);
   EXPECT_EQ(back.trace.trace_id_low, 2u);
   EXPECT_EQ(back.trace.baggage, "\x80");
   EXPECT_EQ(back.idempotency, request.idempotency);
@@ -77,7 +77,7 @@ TEST(Messages, DeadlineLiesWhereItIsRewritten) {
       RequestView request{.request_id = id, .method = method, .deadline_ms = 1};
       Bytes envelope = encoded([&](char* to) { return encode_head(request, to); }) + "\xc0";
       store_be<std::uint32_t>(envelope.data() + request_deadline_offset(id, method), 0xabcdef01);
-      ASSERT_EQ(decode(envelope, limits, request), ErrorCode::ok);
+      ASSERT_EQ(decode(envelope, default_limits, request), ErrorCode::ok);
       EXPECT_EQ(request.deadline_ms, 0xabcdef01u);
     }
   }
@@ -123,7 +123,7 @@ TEST(Messages, MissingElementsAndWrongTypesAreRefused) {
       << "a chunk of chunks";
   EXPECT_EQ(error_of<Cancel>({6, 2, 1, 7}), ErrorCode::bad_envelope);
   Ping ping;
-  EXPECT_EQ(decode(packed({3, 1}) + "x", limits, ping), ErrorCode::bad_envelope)
+  EXPECT_EQ(decode(packed({3, 1}) + "x", default_limits, ping), ErrorCode::bad_envelope)
       << "bytes after the envelope";
 }
 
@@ -177,7 +177,7 @@ TEST(Messages, HelloRoundTrip) {
   const Bytes envelope =
       encoded([&](char* to) { return encode_hello(hello, Kind::hello_ack, to); });
   EXPECT_EQ(json::from_msgpack(envelope).size(), 20u);
-  const auto back = decode_hello(envelope, Kind::hello_ack, limits);
+  const auto back = decode_hello(envelope, Kind::hello_ack, default_limits);
   ASSERT_TRUE(back.has_value());
   EXPECT_EQ(back->cluster_id, "c");
   EXPECT_EQ(back->client_id, hello.client_id);
@@ -186,9 +186,10 @@ TEST(Messages, HelloRoundTrip) {
   EXPECT_EQ(back->encryption, EncryptionMode::required);
   EXPECT_EQ(back->credit_messages, 8u);
   EXPECT_EQ(back->random, hello.random);
-  EXPECT_EQ(decode_hello(envelope, Kind::hello, limits).error().code, ErrorCode::bad_handshake);
+  EXPECT_EQ(decode_hello(envelope, Kind::hello, default_limits).error().code,
+            ErrorCode::bad_handshake);
   for (std::size_t size = 0; size < envelope.size(); ++size) {
-    EXPECT_EQ(decode_hello(envelope.substr(0, size), Kind::hello_ack, limits).error().code,
+    EXPECT_EQ(decode_hello(envelope.substr(0, size), Kind::hello_ack, default_limits).error().code,
               ErrorCode::bad_handshake);
   }
 }

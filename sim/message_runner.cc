@@ -20,7 +20,7 @@ OperationId operation_of(ValueNumber value) {
   return {{value / values_per_client, 7}, value % values_per_client};
 }
 
-ValueNumber value_of(const cluster::Record& record) {
+ValueNumber value_number_of(const cluster::Record& record) {
   if (!record.has_value()) return 0;
   ValueNumber value = 0;
   const ByteView text = record.value.view();
@@ -29,7 +29,7 @@ ValueNumber value_of(const cluster::Record& record) {
 }
 
 ValueNumber seen_by(const OperationRequest& request, const OperationResult& result) {
-  if (request.wants_value || !result.record.has_value()) return value_of(result.record);
+  if (request.wants_value || !result.record.has_value()) return value_number_of(result.record);
   const OperationId& writer = result.record.operation;  // all that EXISTS is told
   return writer.client.high * values_per_client + writer.sequence;
 }

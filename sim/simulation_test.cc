@@ -22,7 +22,7 @@ struct Block {
 
 void PrintTo(const Block& block, std::ostream* out) { *out << block.profile << block.number; }
 
-class Seeds : public testing::TestWithParam<Block> {};
+class Seeds : public ::testing::TestWithParam<Block> {};
 
 TEST_P(Seeds, EveryHistoryIsLinearizable) {
   const std::uint64_t seeds = GetParam().seeds;
@@ -56,7 +56,7 @@ std::vector<Block> blocks() {
   return out;
 }
 
-INSTANTIATE_TEST_SUITE_P(All, Seeds, testing::ValuesIn(blocks()), [](const auto& instance) {
+INSTANTIATE_TEST_SUITE_P(All, Seeds, ::testing::ValuesIn(blocks()), [](const auto& instance) {
   return std::string(instance.param.profile) + std::to_string(instance.param.number);
 });
 

@@ -22,9 +22,10 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::StartsWith;
 
-constexpr metrics::Description things{"grey_things", metrics::Kind::gauge, "", "What there is"};
+constexpr metrics::Description served_things{"grey_things", metrics::Kind::gauge, "",
+                                             "What there is"};
 
-class AdminServer : public testing::Test {
+class AdminServer : public ::testing::Test {
  protected:
   AdminServer() {
     auto made = transport::make_transport(transport::TransportKind::asio);
@@ -44,7 +45,7 @@ class AdminServer : public testing::Test {
     auto started = Server::start(options, {{0, *loop_, [this] { return report(); }}},
                                  [](std::vector<LoopReport> loops, const ServerCounters& counters) {
                                    ProcessReport out;
-                                   metrics::Family refused{things};
+                                   metrics::Family refused{served_things};
                                    refused.add(static_cast<double>(counters.connections_refused));
                                    out.loops = std::move(loops);
                                    out.metrics = {refused};
@@ -97,7 +98,7 @@ class AdminServer : public testing::Test {
   NodeReport report() {
     ++reports_;
     NodeReport out;
-    metrics::Family family{things};
+    metrics::Family family{served_things};
     family.add(3);
     out.metrics = {family};
     out.status.node = 7;

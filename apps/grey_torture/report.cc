@@ -69,7 +69,7 @@ std::string line(const char* format, auto... values) {
   return text;
 }
 
-nlohmann::ordered_json json_of(const Silence& silence) {
+nlohmann::ordered_json silence_json(const Silence& silence) {
   return {{"longest_s", in_seconds(silence.longest)}, {"mean_total_s", in_seconds(silence.total)}};
 }
 
@@ -121,8 +121,8 @@ std::string json_of(const RunReport& report) {
                         {"harmed", row.harmed},
                         {"operations_per_s_before", row.per_s_before},
                         {"operations_per_s", row.per_s},
-                        {"no_success", json_of(row.everybody)},
-                        {"no_success_worst_home", json_of(row.worst_home)},
+                        {"no_success", silence_json(row.everybody)},
+                        {"no_success_worst_home", silence_json(row.worst_home)},
                         {"recovery_longest_s", in_seconds(row.recovery)}};
   }
   const nlohmann::ordered_json out = {{"seed", report.seed},

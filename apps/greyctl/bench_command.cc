@@ -134,7 +134,7 @@ Result<load::BenchOptions> options_of(const BenchArguments& arguments, const Clo
   return options;
 }
 
-BenchReport report_of(const load::BenchOptions& options) {
+BenchReport bench_report_of(const load::BenchOptions& options) {
   return {.workload = std::string(options.mix->name),
           .about = std::string(options.mix->help),
           .distribution = std::string(load::distribution_name(options.mix->distribution)),
@@ -178,7 +178,7 @@ ExitCode run_bench(const Context& context, const BenchArguments& arguments) {
   options->run_progress = [&](Duration done, Duration of) {
     line.show("run   " + tree_copy::show(done) + " of " + tree_copy::show(of));
   };
-  BenchReport report = report_of(*options);
+  BenchReport report = bench_report_of(*options);
   report.environment = environment_of(context, cluster);
   load::BenchRun bench(**client, *std::move(options));
   if (!arguments.skip_load) {

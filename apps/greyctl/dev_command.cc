@@ -40,8 +40,8 @@ std::string find_greyd() {
   return fs::is_regular_file(beside, error) ? beside : here.parent_path() / "greyd" / "greyd";
 }
 
-DevReport report_of(const DevCluster& cluster, const DevDirectory& directory,
-                    const std::string& cluster_id) {
+DevReport dev_report_of(const DevCluster& cluster, const DevDirectory& directory,
+                        const std::string& cluster_id) {
   DevReport report{.cluster_id = cluster_id,
                    .directory = directory.path(),
                    .endpoints = cluster.endpoints(),
@@ -111,7 +111,7 @@ ExitCode run_dev(const Context& context, DevArguments arguments) {
   if (const Status started = cluster->start_all(); !started) {
     return context.report(start_problem(started.error(), arguments));
   }
-  DevReport report = report_of(*cluster, *directory, cluster_id);
+  DevReport report = dev_report_of(*cluster, *directory, cluster_id);
   report.secret_file = secret_file;
   const ExitCode printed = context.print({.out = print_dev(report, context.format())});
   if (printed != ExitCode::ok) return printed;

@@ -21,10 +21,10 @@ std::size_t running(const DevCluster& cluster) {
       std::ranges::count_if(cluster.nodes(), [](const auto& node) { return node.pid != 0; }));
 }
 
-std::string name_of(std::uint32_t node) { return "node " + std::to_string(node); }
+std::string node_name(std::uint32_t node) { return "node " + std::to_string(node); }
 
 /// "1,2 | 3", "3 | the others".
-std::string show(const std::vector<std::vector<std::uint32_t>>& groups, std::size_t nodes) {
+std::string groups_text(const std::vector<std::vector<std::uint32_t>>& groups, std::size_t nodes) {
   std::string out;
   for (const auto& group : groups) {
     if (!out.empty()) out += " | ";
@@ -81,7 +81,7 @@ void DevSession::on_signal() {
   const auto gone = cluster_.reap();
   for (const std::uint32_t id : gone) {
     tell("node_ended", id,
-         name_of(id) + " ended unasked: " + cluster_.nodes()[id - 1].last_end + "; " +
+         node_name(id) + " ended unasked: " + cluster_.nodes()[id - 1].last_end + "; " +
              std::to_string(running(cluster_)) + " still run. The end of its log:",
          cluster_.log_tail(id));
   }
@@ -107,7 +107,7 @@ ControlAnswer DevSession::answer(const std::string& line, OutputFormat format) {
 
 /// What was done, and how to undo it.
 Result<std::string> DevSession::press(const Press& press) {
-  const std::string node = name_of(press.node);
+  const std::string node = node_name(press.node);
   const std::string number = std::to_string(press.node);
   const auto said = [](const Status& status, std::string text) -> Result<std::string> {
     if (!status) return std::unexpected(status.error());
@@ -138,7 +138,7 @@ Result<std::string> DevSession::press(const Press& press) {
     }
     case Button::partition: {
       if (const Status parted = cluster_.part(press.groups); !parted) return said(parted, "");
-      return "Parted: " + show(press.groups, cluster_.nodes().size()) +
+      return "Parted: " + groups_text(press.groups, cluster_.nodes().size()) +
              ". Clients still reach every node. Join them again: heal";
     }
     case Button::heal:
@@ -163,7 +163,7 @@ void DevSession::stop() {
     if (const Status ended = cluster_.terminate(node.id); !ended) {
       tell("stop_failed", node.id, ended.error().message());
     } else {
-      tell("stopped", node.id, name_of(node.id) + " stopped");
+      tell("stopped", node.id, node_name(node.id) + " stopped");
     }
   }
 }

@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class Logging : public testing::Test {
+class Logging : public ::testing::Test {
  protected:
   Logging() {
     ::signal(SIGPIPE, SIG_IGN);

@@ -206,7 +206,7 @@ TEST(ListMerge, AgreesWithAnOracleOnRandomClusters) {
     Listing listing(cluster, random, loss, late);
     listing.run();
     check_against_the_truth(listing);
-    if (testing::Test::HasFailure()) return;
+    if (::testing::Test::HasFailure()) return;
     ended += listing.merge.at_end() ? 1 : 0;
     stuck += listing.merge.is_stuck() ? 1 : 0;
     agreed += listing.merge.counters().agreed;

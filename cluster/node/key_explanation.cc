@@ -13,7 +13,7 @@ namespace {
 using protocol::HeldState;
 using protocol::WireOutlook;
 
-WireOutlook to_wire(const ReadOutlook& outlook) noexcept {
+WireOutlook wire_outlook_of(const ReadOutlook& outlook) noexcept {
   switch (outlook.kind) {
     case ReadOutlook::Kind::agreed:
       return outlook.record->has_value() ? WireOutlook::value : WireOutlook::not_found;
@@ -166,7 +166,7 @@ void KeyExplanation::encode(std::uint64_t unix_time_ms, std::uint64_t round_seen
   reply.range_begin = arc_.start;
   reply.range_end = arc_.end;
   reply.home = home();
-  reply.outlook = to_wire(outlook(unix_time_ms));
+  reply.outlook = wire_outlook_of(outlook(unix_time_ms));
   reply.sentence = words;
   for (std::size_t i = 0; i < set_.count; ++i) reply.replicas.push_back(describe(i, unix_time_ms));
   protocol::encode(reply, body);

@@ -92,7 +92,7 @@ class Watcher {
   std::map<std::string_view, std::set<std::string>> values_;
 };
 
-void start(NodeWorld& w, Watcher& watcher) {
+void boot_all(NodeWorld& w, Watcher& watcher) {
   for (const auto& process : w.processes) {
     process->boot();
     watcher.look(w);
@@ -106,7 +106,7 @@ void clients_at_work(Watcher& watcher) {
   storage::MemoryDiskOptions disk;
   disk.sync_latency_min = disk.sync_latency_max = 1ms;
   NodeWorld w(1, disk);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   for (int i = 0; i < 20; ++i) w.put(*client, "key" + std::to_string(i), nullptr);
   watcher.run(w, 100ms);
@@ -120,7 +120,7 @@ void clients_at_work(Watcher& watcher) {
 void shards_share_a_node(Watcher& watcher) {
   NodeWorld w(11);
   for (const auto& process : w.processes) process->set_shards(3);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   for (int i = 0; i < 20; ++i) w.put(*client, "key" + std::to_string(i), nullptr);
   watcher.pass(w, 1s);
@@ -128,7 +128,7 @@ void shards_share_a_node(Watcher& watcher) {
 
 void ranges_get_busy(Watcher& watcher) {
   NodeWorld w;
-  start(w, watcher);
+  boot_all(w, watcher);
   w.put_until_busy();
   watcher.look(w);
 }
@@ -140,7 +140,7 @@ struct PutTerms {
   Duration timeout = 5s;
 };
 
-void put(NodeWorld& w, rpc::Channel& client, const PutTerms& what) {
+void ask_put(NodeWorld& w, rpc::Channel& client, const PutTerms& what) {
   Bytes head;
   protocol::PutRequest request;
   request.key = what.key;
@@ -155,13 +155,13 @@ void put(NodeWorld& w, rpc::Channel& client, const PutTerms& what) {
 // What clients may ask beside the usual: levels, durability, time to live.
 void clients_are_particular(Watcher& watcher) {
   NodeWorld w(8);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   const auto key = [](int i) { return "key" + std::to_string(i); };
   const protocol::WriteTerms async{.durability = protocol::Durability::async};
   for (int i = 0; i < 20; ++i) {
-    put(w, *client, {key(i), async});
-    put(w, *client, {"brief" + key(i), {.ttl_ms = 100}});
+    ask_put(w, *client, {key(i), async});
+    ask_put(w, *client, {"brief" + key(i), {.ttl_ms = 100}});
   }
   watcher.run(w, 1s);
   for (int i = 0; i < 20; ++i) {
@@ -174,14 +174,14 @@ void clients_are_particular(Watcher& watcher) {
   }
   watcher.pass(w, 1s);
   w.world.partition({1, 2, 50}, {3});
-  put(w, *client, {key(0), {.level = protocol::Level::all}, SharedBytes(Bytes("all")), 1s});
+  ask_put(w, *client, {key(0), {.level = protocol::Level::all}, SharedBytes(Bytes("all")), 1s});
   watcher.pass(w, 2s);
   w.world.partition({1, 50}, {2, 3});
-  for (int i = 0; i < 20; ++i) put(w, *client, {key(i), async, SharedBytes(Bytes("lost")), 1s});
+  for (int i = 0; i < 20; ++i) ask_put(w, *client, {key(i), async, SharedBytes(Bytes("lost")), 1s});
   watcher.pass(w, 3s);
 }
 
-void list(NodeWorld& w, rpc::Channel& client, Duration timeout = 2s) {
+void ask_list(NodeWorld& w, rpc::Channel& client, Duration timeout = 2s) {
   Bytes head;
   protocol::encode_head(protocol::ListRequest{.prefix = "key", .after = {}}, head);
   ++w.calls_out;
@@ -197,16 +197,16 @@ void list(NodeWorld& w, rpc::Channel& client, Duration timeout = 2s) {
 // Listings: too many at once, of names that replicas disagree on, of disks and nodes that fail.
 void clients_list(Watcher& watcher) {
   NodeWorld w(10);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   const auto put_all = [&](const std::string& prefix) {
     for (int i = 0; i < 20; ++i) w.put(*client, prefix + std::to_string(i), nullptr);
     watcher.pass(w, 1s);
   };
   put_all("key");
-  for (int i = 0; i < 100; ++i) list(w, *client, 4ms);
+  for (int i = 0; i < 100; ++i) ask_list(w, *client, 4ms);
   watcher.pass(w, 1s);
-  list(w, *client);
+  ask_list(w, *client);
   watcher.pass(w, 3s);
   w.process(3).kill();
   put_all("key of two ");
@@ -217,24 +217,24 @@ void clients_list(Watcher& watcher) {
   const auto sees_another = [&] { return w.process(3).node().peers().reachable(1); };
   EXPECT_TRUE(w.world.run_until(sees_another, 10s));
   const auto other = w.client_of(1, 51);
-  for (int i = 0; i < 5; ++i) list(w, *other);
+  for (int i = 0; i < 5; ++i) ask_list(w, *other);
   watcher.pass(w, 3s);
   w.process(2).boot();
   watcher.pass(w, 2s);
   w.process(1).disk().options().read_io_error_chance = 1;
-  list(w, *other);
+  ask_list(w, *other);
   watcher.pass(w, 2s);
   w.process(1).disk().options().read_io_error_chance = 0;
   w.process(2).pause();
   w.process(3).pause();
-  list(w, *other, 500ms);
+  ask_list(w, *other, 500ms);
   watcher.pass(w, 2s);
 }
 
 // One node after the other goes and comes back: promises of ranges move, connections end.
 void nodes_come_and_go(Watcher& watcher) {
   NodeWorld w(2);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto write = [&](NodeId through, transport::sim::HostId host) {
     const auto client = w.client_of(through, host);
     for (int i = 0; i < 20; ++i) w.put(*client, "key" + std::to_string(i), nullptr);
@@ -258,7 +258,7 @@ void nodes_come_and_go(Watcher& watcher) {
 // A node is alone with its vote when the deadline comes.
 void an_outcome_stays_unknown(Watcher& watcher) {
   NodeWorld w(3);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   // Of some of these keys the node is the home: it sends their values at once.
   const auto put_all = [&] {
@@ -277,7 +277,7 @@ void too_many_clients(Watcher& watcher) {
   NodeConfig small = testing::simulated_config(1, w.topology);
   small.connections_max = 1;
   w.processes[0] = std::make_unique<NodeProcess>(w.world, small, w.random.fork());
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto first = w.connect(50, 1, w.client_session());
   const auto second = w.connect(51, 1, w.client_session());
   watcher.run(w, 1s);
@@ -286,7 +286,7 @@ void too_many_clients(Watcher& watcher) {
 // What a node has missed, and nobody remembers.
 void replicas_differ(Watcher& watcher) {
   NodeWorld w(12);
-  start(w, watcher);
+  boot_all(w, watcher);
   w.process(3).kill();
   const auto client = w.client_of(1);
   for (int i = 0; i < 20; ++i) w.put(*client, "key" + std::to_string(i), nullptr);
@@ -304,7 +304,7 @@ void keys_are_removed(Watcher& watcher) {
     config.tombstone_age = 1s;
     w.processes[id - 1] = std::make_unique<NodeProcess>(w.world, config, w.random.fork());
   }
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   w.process(3).kill();
   for (int i = 0; i < 20; ++i) w.remove(*client, "key" + std::to_string(i), nullptr);
@@ -323,7 +323,7 @@ void everything_is_scrubbed(Watcher& watcher) {
     config.scrub_interval = 1s;
     w.processes[id - 1] = std::make_unique<NodeProcess>(w.world, config, w.random.fork());
   }
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   for (int i = 0; i < 20; ++i) w.put(*client, "key" + std::to_string(i), nullptr);
   watcher.pass(w, 3s);
@@ -336,7 +336,7 @@ void disks_fail(Watcher& watcher) {
   NodeWorld w(5);
   NodeConfig small = testing::simulated_config(1, w.topology);
   w.processes[0] = std::make_unique<NodeProcess>(w.world, small, w.random.fork());
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   w.put(*client, "key", nullptr);
   watcher.run(w, 100ms);
@@ -356,7 +356,7 @@ void disks_fail(Watcher& watcher) {
 // A disk slower than calls between nodes may take: the peer's breaker opens.
 void a_peer_keeps_failing(Watcher& watcher) {
   NodeWorld w(6);
-  start(w, watcher);
+  boot_all(w, watcher);
   w.process(2).disk().options().sync_latency_min = 6s;
   w.process(2).disk().options().sync_latency_max = 6s;
   const auto client = w.client_of(1);
@@ -369,7 +369,7 @@ void a_peer_keeps_failing(Watcher& watcher) {
 
 void a_majority_is_slow(Watcher& watcher) {
   NodeWorld w(6);
-  start(w, watcher);
+  boot_all(w, watcher);
   for (const NodeId id : {2, 3}) {
     storage::MemoryDiskOptions& disk = w.process(id).disk().options();
     disk.sync_latency_min = disk.sync_latency_max = 1500ms;
@@ -383,7 +383,7 @@ void a_key_is_hot(Watcher& watcher) {
   storage::MemoryDiskOptions disk;
   disk.sync_latency_min = disk.sync_latency_max = 20ms;
   NodeWorld w(6, disk);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   for (int i = 0; i < 10; ++i) w.put(*client, "key", nullptr);
   watcher.pass(w, 1s);
@@ -401,7 +401,7 @@ void make_small(NodeWorld& w) {
 void the_queues_are_full(Watcher& watcher) {
   NodeWorld w(7);
   make_small(w);
-  start(w, watcher);
+  boot_all(w, watcher);
   transport::sim::NetworkOptions narrow;
   narrow.bandwidth_bytes_per_s = 1'000'000;
   for (const NodeId to : {2, 3}) w.world.set_link_options(1, to, narrow);
@@ -410,7 +410,7 @@ void the_queues_are_full(Watcher& watcher) {
   for (int i = 0; i < 60 && !(watcher.has_moved("grey_peer_messages_not_sent_total") &&
                               watcher.has_moved("grey_memory_refusals_total"));
        ++i) {
-    put(w, *client, {"large" + std::to_string(i), {}, value, 30s});
+    ask_put(w, *client, {"large" + std::to_string(i), {}, value, 30s});
     w.world.run_for(100ms);
     watcher.look(w);
   }
@@ -425,7 +425,7 @@ void more_than_fits(Watcher& watcher) {
   small.overload_operations_max = 64;
   small.overload_target = 10ms;
   w.processes[0] = std::make_unique<NodeProcess>(w.world, small, w.random.fork(), disk);
-  start(w, watcher);
+  boot_all(w, watcher);
   const auto client = w.client_of(1);
   for (const Duration stay : {1ms, 3ms, 10ms}) {
     auto leaving = w.client_of(1, 51);
@@ -449,13 +449,13 @@ void more_than_fits(Watcher& watcher) {
 void a_disk_stands_still(Watcher& watcher) {
   NodeWorld w(9);
   make_small(w);
-  start(w, watcher);
+  boot_all(w, watcher);
   w.process(1).disk().options().sync_latency_min = 10s;
   w.process(1).disk().options().sync_latency_max = 10s;
   const auto client = w.client_of(2);
   const SharedBytes value(Bytes(1'000'000, 'v'));
   for (int i = 0; i < 100 && !watcher.has_moved("grey_replica_requests_refused_total"); ++i) {
-    put(w, *client, {"large" + std::to_string(i), {}, value, 3s});
+    ask_put(w, *client, {"large" + std::to_string(i), {}, value, 3s});
     w.world.run_for(20ms);
     watcher.look(w);
   }

@@ -9,15 +9,15 @@
 namespace grey::cluster {
 namespace {
 
-Ballot ballot(std::uint64_t round) { return {1, round, 2, 3, 4}; }
+Ballot sample_ballot(std::uint64_t round) { return {1, round, 2, 3, 4}; }
 
 KeyName name() { return KeyName::make("acme", "key", token_of("acme", "key")); }
 
 Record value_record() {
   Record record;
-  record.ballot = ballot(9);
+  record.ballot = sample_ballot(9);
   record.kind = RecordKind::value;
-  record.base = ballot(8);
+  record.base = sample_ballot(8);
   record.operation = {{11, 12}, 13};
   record.value = SharedBytes::copy_of("hello");
   return record;
@@ -33,10 +33,10 @@ std::vector<ReplicaRequest> requests() {
   return {{1, 77, name(), AcceptRequest{expiring_record()}},
           {1, 77, name(), ReadRequest{true}},
           {1, 77, name(), ReadRequest{false}},
-          {1, 77, name(), PrepareRequest{ballot(5)}},
+          {1, 77, name(), PrepareRequest{sample_ballot(5)}},
           {1, 77, name(), AcceptRequest{value_record()}},
-          {1, 77, {}, PrepareRangeRequest{ballot(6)}},
-          {1, 77, {}, RaiseFloorRequest{ballot(5)}}};
+          {1, 77, {}, PrepareRangeRequest{sample_ballot(6)}},
+          {1, 77, {}, RaiseFloorRequest{sample_ballot(5)}}};
 }
 
 Bytes encoded(const ReplicaRequest& request) {
@@ -62,8 +62,8 @@ TEST(PeerMessages, RepliesComeBackAsTheyWere) {
   ReplicaReply reply;
   reply.epoch = 1;
   reply.granted = true;
-  reply.range_promise = ballot(1);
-  reply.key_promise = ballot(2);
+  reply.range_promise = sample_ballot(1);
+  reply.key_promise = sample_ballot(2);
   reply.record = value_record();
   reply.value_included = true;
   Bytes body;
@@ -83,7 +83,7 @@ TEST(PeerMessages, APlainVoteHasNothingButItsEpoch) {
   ReplicaReply reply;
   reply.epoch = 3;
   reply.granted = true;
-  reply.range_promise = reply.key_promise = ballot(2);
+  reply.range_promise = reply.key_promise = sample_ballot(2);
   ++reply.key_promise.sequence;
   EXPECT_TRUE(is_plain_vote(reply));
   Bytes body;
@@ -100,7 +100,7 @@ TEST(PeerMessages, APlainVoteHasNothingButItsEpoch) {
 TEST(PeerMessages, AVoteWithNewsIsNotAPlainOne) {
   ReplicaReply vote;
   vote.granted = true;
-  vote.range_promise = vote.key_promise = ballot(2);
+  vote.range_promise = vote.key_promise = sample_ballot(2);
   ASSERT_TRUE(is_plain_vote(vote));
   const auto with = [&](auto change) {
     ReplicaReply reply = vote;
@@ -113,7 +113,7 @@ TEST(PeerMessages, AVoteWithNewsIsNotAPlainOne) {
   // Of a PREPARE for a key that is absent.
   EXPECT_FALSE(with([](ReplicaReply& reply) { reply.value_included = true; }));
   // Another node has the range.
-  EXPECT_FALSE(with([](ReplicaReply& reply) { reply.range_promise = ballot(1); }));
+  EXPECT_FALSE(with([](ReplicaReply& reply) { reply.range_promise = sample_ballot(1); }));
 }
 
 TEST(PeerMessages, ARefusalHasNothingButItsReason) {
@@ -179,14 +179,14 @@ TEST(PeerMessages, TruncatedOrDamagedRequestsAreRefusedOrDecodeToSomethingValid)
 
 TEST(PeerMessages, ARoundThatNobodyCanGoAboveIsRefused) {
   const auto prepare = [](std::uint64_t round) {
-    const ReplicaRequest request{1, 77, name(), PrepareRequest{ballot(round)}};
+    const ReplicaRequest request{1, 77, name(), PrepareRequest{sample_ballot(round)}};
     return decode_peer_request(method_of(request), encoded(request), {});
   };
   EXPECT_TRUE(prepare(peer_round_end - 1).has_value());
   EXPECT_FALSE(prepare(peer_round_end).has_value());
   EXPECT_FALSE(prepare(~0ull).has_value());
   ReplicaReply reply;
-  reply.range_promise = ballot(peer_round_end);
+  reply.range_promise = sample_ballot(peer_round_end);
   Bytes body;
   encode_peer_reply(reply, body);
   EXPECT_FALSE(decode_peer_reply(body).has_value());

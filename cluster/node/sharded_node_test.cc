@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 using testing::Ended;
 using testing::NodeWorld;
 
-std::uint64_t figure(const protocol::NodeStatus& status, std::string_view name) {
+std::uint64_t counter_in(const protocol::NodeStatus& status, std::string_view name) {
   const auto found =
       std::ranges::find(status.counters, name, &protocol::NamedFigures::value_type::first);
   EXPECT_NE(found, status.counters.end()) << name;
@@ -58,9 +58,9 @@ TEST(ShardedNode, AnyShardServesEveryKeyAndPeersMayHaveOtherNumbers) {
   ASSERT_TRUE(start_with(w, {1, 2, 5}));
   on_all(w, &NodeWorld::put, 3, 100);
   for (const NodeId node : {1, 2, 3}) on_all(w, &NodeWorld::get, node, 100);
-  EXPECT_EQ(figure(w.process(1).status(), "handed_to_other_shards"), 0u);
-  EXPECT_GT(figure(w.process(3).status(), "handed_to_other_shards"), 0u);
-  EXPECT_EQ(figure(w.process(3).status(), "shards"), 5u);
+  EXPECT_EQ(counter_in(w.process(1).status(), "handed_to_other_shards"), 0u);
+  EXPECT_GT(counter_in(w.process(3).status(), "handed_to_other_shards"), 0u);
+  EXPECT_EQ(counter_in(w.process(3).status(), "shards"), 5u);
   for (const auto& process : w.processes) process->check_invariants();
 }
 
@@ -92,8 +92,8 @@ TEST(ShardedNode, TheStatusIsThatOfAllShards) {
                  if (auto status = protocol::decode_status(reply.body)) told = *std::move(status);
                });
   ASSERT_TRUE(w.world.run_until([&told] { return told.has_value(); }, 5s));
-  EXPECT_EQ(figure(*told, "shards"), 4u);
-  EXPECT_EQ(figure(*told, "connections_of_clients"), 1u);
+  EXPECT_EQ(counter_in(*told, "shards"), 4u);
+  EXPECT_EQ(counter_in(*told, "connections_of_clients"), 1u);
   ASSERT_EQ(told->peers.size(), 2u);
   EXPECT_EQ(told->peers[0].state, "up");
 }

@@ -9,7 +9,7 @@
 namespace grey::cluster {
 namespace {
 
-Ballot at(std::uint64_t round, std::uint64_t sequence) { return {1, round, 7, 1, sequence}; }
+Ballot ballot_at(std::uint64_t round, std::uint64_t sequence) { return {1, round, 7, 1, sequence}; }
 
 TEST(BallotCeiling, IsNeverBelowWhatWasNoted) {
   Random random(1);
@@ -17,7 +17,7 @@ TEST(BallotCeiling, IsNeverBelowWhatWasNoted) {
     BallotCeiling ceiling;
     std::map<std::uint64_t, Ballot> highest;
     for (std::uint64_t step = 0; step < 100; ++step) {
-      const auto any = [&] { return at(step / 10 + random.below(3), random.below(20)); };
+      const auto any = [&] { return ballot_at(step / 10 + random.below(3), random.below(20)); };
       const std::uint64_t token = random.below(300);
       const Ballot ballot = any();
       BallotCeiling other;
@@ -31,11 +31,11 @@ TEST(BallotCeiling, IsNeverBelowWhatWasNoted) {
 
 TEST(BallotCeiling, ARaisedKeyLeavesTheOthersToTheHome) {
   BallotCeiling ceiling;
-  ceiling.note(1, at(3, 8), at(3, 1));
-  ceiling.note(2, at(4, 1), at(3, 1));
-  EXPECT_EQ(ceiling.of(1), at(3, 8));
-  EXPECT_EQ(ceiling.of(2), at(4, 1));
-  EXPECT_EQ(ceiling.of_all(), at(4, 1));
+  ceiling.note(1, ballot_at(3, 8), ballot_at(3, 1));
+  ceiling.note(2, ballot_at(4, 1), ballot_at(3, 1));
+  EXPECT_EQ(ceiling.of(1), ballot_at(3, 8));
+  EXPECT_EQ(ceiling.of(2), ballot_at(4, 1));
+  EXPECT_EQ(ceiling.of_all(), ballot_at(4, 1));
 }
 
 }  // namespace

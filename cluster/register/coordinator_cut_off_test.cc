@@ -8,7 +8,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class CoordinatorCutOff : public testing::Test {
+class CoordinatorCutOff : public ::testing::Test {
  protected:
   CoordinatorCutOff() { cluster_.add_coordinator(outsider); }
 

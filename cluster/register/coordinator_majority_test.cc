@@ -8,8 +8,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr NodeId outsider = 11;  // holds no replica
-
 class CoordinatorReads : public ::testing::Test {
  protected:
   CoordinatorReads() {

@@ -6,8 +6,6 @@
 namespace grey::cluster {
 namespace {
 
-constexpr NodeId outsider = 11;  // holds no replica
-
 // ---- async: the client's answer leaves early, and nothing else changes --------------------------
 
 class CoordinatorAsync : public ::testing::Test {

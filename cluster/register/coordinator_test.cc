@@ -10,8 +10,6 @@
 namespace grey::cluster {
 namespace {
 
-constexpr NodeId outsider = 11;  // holds no replica
-
 class CoordinatorTest : public ::testing::Test {
  protected:
   CoordinatorTest() { cluster_.add_coordinator(outsider); }

@@ -3,17 +3,11 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "cluster/repair/testing/message_bytes.h"
 #include "cluster/ring/token.h"
 
 namespace grey::cluster {
 namespace {
-
-template <typename Message>
-Bytes bytes_of(const Message& message) {
-  Bytes out;
-  encode(message, out);
-  return out;
-}
 
 KeyName name_of(ByteView key) { return KeyName::make("t", key, token_of("t", key)); }
 

@@ -21,7 +21,7 @@ ReplicaReply holds(std::uint64_t round, const char* value) {
 
 ReplicaReply learnt() { return holds(0, ""); }
 
-class KeyRepairTest : public testing::Test {
+class KeyRepairTest : public ::testing::Test {
  protected:
   static ReplicaSet three() {
     ReplicaSet replicas;

@@ -11,9 +11,8 @@ namespace {
 
 using testing::agree;
 using testing::digest_of;
+using testing::highest;
 using testing::ModelRange;
-
-constexpr Token highest = ~Token{0};
 
 TEST(Span, IsDividedWhereTheTokensAre) {
   const Span whole{0, highest};

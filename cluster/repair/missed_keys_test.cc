@@ -3,15 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "cluster/repair/testing/message_bytes.h"
 
 namespace grey::cluster {
 namespace {
-
-Bytes bytes_of(const MissedRequest& request) {
-  Bytes out;
-  encode(request, out);
-  return out;
-}
 
 KeyDifference theirs_only(std::uint64_t key, Span tokens) { return {key, tokens, {}, true}; }
 
@@ -48,7 +43,7 @@ TEST(MissedKeys, AreToldInMessagesOfBoundedSize) {
 
 // Cut short at every byte, and with bytes changed: an error or another message, never a crash.
 TEST(MissedKeys, ThatAreDamagedAreRefused) {
-  const Bytes whole = bytes_of({3, 42, {{{1, 5}, {8, 9}}, {{6, 6}, {10}}}});
+  const Bytes whole = bytes_of(MissedRequest{3, 42, {{{1, 5}, {8, 9}}, {{6, 6}, {10}}}});
   ASSERT_TRUE(decode_missed_request(whole));
   for (std::size_t size = 0; size < whole.size(); ++size) {
     EXPECT_EQ(decode_missed_request(ByteView(whole).substr(0, size)).error().code,
@@ -60,7 +55,8 @@ TEST(MissedKeys, ThatAreDamagedAreRefused) {
     damaged[random.below(damaged.size())] = static_cast<char>(random.next());
     (void)decode_missed_request(damaged);
   }
-  EXPECT_FALSE(decode_missed_request(bytes_of({1, 1, {{{5, 1}, {8}}}})));  // no such span
+  EXPECT_FALSE(
+      decode_missed_request(bytes_of(MissedRequest{1, 1, {{{5, 1}, {8}}}})));  // no such span
 }
 
 }  // namespace

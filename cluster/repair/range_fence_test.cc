@@ -8,7 +8,7 @@
 namespace grey::cluster {
 namespace {
 
-class RangeFencesTest : public testing::Test, private FenceEnvironment {
+class RangeFencesTest : public ::testing::Test, private FenceEnvironment {
  protected:
   static constexpr RangeToken range = 42;
 

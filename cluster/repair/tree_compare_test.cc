@@ -15,9 +15,8 @@ namespace {
 using testing::compare;
 using testing::digest_of;
 using testing::Exchange;
+using testing::highest;
 using testing::ModelRange;
-
-constexpr Token highest = ~Token{0};
 
 using Found = std::set<std::tuple<std::uint64_t, bool, bool>>;  // key, here, there
 

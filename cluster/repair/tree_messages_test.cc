@@ -3,16 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "cluster/repair/testing/message_bytes.h"
 
 namespace grey::cluster {
 namespace {
-
-template <typename Message>
-Bytes bytes_of(const Message& message) {
-  Bytes out;
-  encode(message, out);
-  return out;
-}
 
 TreeRequest tree_request() { return {3, 42, {{1, 2}, {3, ~Token{0}}}, 77}; }
 TreeReply tree_reply() { return {false, {1, 2, ~0ull}}; }

@@ -24,7 +24,7 @@ Ring make_ring(NodeId nodes) {
   return *Ring::make(std::move(topology));
 }
 
-class IndexScanTest : public testing::Test {
+class IndexScanTest : public ::testing::Test {
  protected:
   KeyName name_of(ByteView tenant, ByteView key) {
     return KeyName::make(tenant, key, token_of(tenant, key));

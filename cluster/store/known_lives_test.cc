@@ -8,7 +8,7 @@ namespace grey::cluster {
 namespace {
 
 /// What is on disk, over several lives of node 1.
-class KnownLivesTest : public testing::Test {
+class KnownLivesTest : public ::testing::Test {
  protected:
   KnownLives open() const {
     KnownLives lives(1);

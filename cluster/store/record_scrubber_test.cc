@@ -21,7 +21,7 @@ class NoPeers final : public PeerSender {
   bool reachable(NodeId) const override { return false; }
 };
 
-class RecordScrubberTest : public testing::Test {
+class RecordScrubberTest : public ::testing::Test {
  protected:
   RecordScrubberTest() {
     StoreNodeOptions options;

@@ -26,7 +26,7 @@ Topology three_nodes() {
   return topology;
 }
 
-class ThreeNodes : public testing::Test {
+class ThreeNodes : public ::testing::Test {
  protected:
   ThreeNodes() {
     for (NodeId id = 1; id <= 3; ++id) {

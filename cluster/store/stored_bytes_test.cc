@@ -19,7 +19,7 @@ namespace {
 using Stored = std::map<std::string, std::string>;  // hexadecimal
 
 constexpr std::uint64_t token = 0x0102030405060708;
-constexpr RangeToken range = 0x1112131415161718;
+constexpr RangeToken stored_range = 0x1112131415161718;
 
 const Stored golden = {
     // 'R', range token: checksum, version 1, promise 1.1.n2.3.4, no purge floor.
@@ -102,7 +102,7 @@ Bytes bytes_of(const std::string& text) {
   return bytes;
 }
 
-KeyName name_of(ByteView key) { return KeyName::make("t", key, token); }
+KeyName name_at_token(ByteView key) { return KeyName::make("t", key, token); }
 
 Record value_record() {
   Record record;
@@ -131,11 +131,11 @@ Record expiring_record() {
   return record;
 }
 
-class StoredBytes : public testing::Test {
+class StoredBytes : public ::testing::Test {
  protected:
   ReplicaReply ask(const KeyName& key, decltype(ReplicaRequest::body) body) {
     std::optional<ReplicaReply> answer;
-    replica_.handle({1, range, key, std::move(body)},
+    replica_.handle({1, stored_range, key, std::move(body)},
                     [&](ReplicaReply reply) { answer = std::move(reply); });
     executor_.run_until_idle();
     EXPECT_TRUE(answer && answer->error == ErrorCode::ok);
@@ -150,7 +150,7 @@ class StoredBytes : public testing::Test {
 
   static ReplicaOptions options_with_range() {
     ReplicaOptions options;
-    options.ranges = {{token - 1, range}};
+    options.ranges = {{token - 1, stored_range}};
     return options;
   }
 
@@ -163,10 +163,10 @@ class StoredBytes : public testing::Test {
 TEST_F(StoredBytes, AreWrittenLikeThis) {
   open();
   ask({}, PrepareRangeRequest{{1, 1, 2, 3, 4}});
-  ask(name_of("k"), AcceptRequest{value_record()});
-  ask(name_of("gone"), AcceptRequest{tombstone_record()});
-  ask(name_of("temp"), AcceptRequest{expiring_record()});
-  ask(name_of("promised"), PrepareRequest{{1, 10, 3, 4, 7}});
+  ask(name_at_token("k"), AcceptRequest{value_record()});
+  ask(name_at_token("gone"), AcceptRequest{tombstone_record()});
+  ask(name_at_token("temp"), AcceptRequest{expiring_record()});
+  ask(name_at_token("promised"), PrepareRequest{{1, 10, 3, 4, 7}});
   Stored stored;
   engine_.scan("", "", 100, 1u << 20, nullptr, [&](Result<storage::ScanPage> page) {
     for (const auto& [key, value] : page->entries) stored[hexadecimal(key)] = hexadecimal(value);
@@ -182,33 +182,33 @@ TEST_F(StoredBytes, AreReadForEver) {
                  [](const Status& status) { EXPECT_TRUE(status); });
   executor_.run_until_idle();
   open();
-  EXPECT_EQ(replica_.ranges().find(range)->second.promised, (Ballot{1, 1, 2, 3, 4}));
-  const ReplicaReply value = ask(name_of("k"), ReadRequest{});
+  EXPECT_EQ(replica_.ranges().find(stored_range)->second.promised, (Ballot{1, 1, 2, 3, 4}));
+  const ReplicaReply value = ask(name_at_token("k"), ReadRequest{});
   EXPECT_EQ(value.record.ballot, value_record().ballot);
   EXPECT_EQ(value.record.base, std::nullopt);
   EXPECT_EQ(value.record.operation, value_record().operation);
   EXPECT_EQ(value.record.value.view(), "value");
-  const ReplicaReply gone = ask(name_of("gone"), ReadRequest{});
+  const ReplicaReply gone = ask(name_at_token("gone"), ReadRequest{});
   EXPECT_EQ(gone.record.kind, RecordKind::tombstone);
   EXPECT_EQ(gone.record.ballot, tombstone_record().ballot);
   EXPECT_EQ(gone.record.base, tombstone_record().base);
   EXPECT_EQ(gone.key_promise, tombstone_record().ballot);
-  const ReplicaReply expiring = ask(name_of("temp"), ReadRequest{});
+  const ReplicaReply expiring = ask(name_at_token("temp"), ReadRequest{});
   EXPECT_EQ(expiring.record.expires_at_ms, expiring_record().expires_at_ms);
   EXPECT_EQ(expiring.record.value.view(), "value");
-  EXPECT_EQ(ask(name_of("promised"), ReadRequest{}).key_promise, (Ballot{1, 10, 3, 4, 7}));
+  EXPECT_EQ(ask(name_at_token("promised"), ReadRequest{}).key_promise, (Ballot{1, 10, 3, 4, 7}));
 }
 
 // A record of a later version gets no vote, and is called by its name rather than damaged.
 TEST_F(StoredBytes, OfANewerVersionAreRefusedAsSuch) {
   open();
-  const Bytes key = record_storage_key(name_of("k"));
+  const Bytes key = record_storage_key(name_at_token("k"));
   storage::WriteBatch batch;
   batch.put(key, storage::seal_record(3, key, "what a later version writes"));
   engine_.commit(std::move(batch), storage::Durability::sync, [](const Status&) {});
   executor_.run_until_idle();
   std::optional<ReplicaReply> answer;
-  replica_.handle({1, range, name_of("k"), ReadRequest{}},
+  replica_.handle({1, stored_range, name_at_token("k"), ReadRequest{}},
                   [&](ReplicaReply reply) { answer = std::move(reply); });
   executor_.run_until_idle();
   ASSERT_TRUE(answer.has_value());

@@ -23,7 +23,7 @@ struct Block {
 
 void PrintTo(const Block& block, std::ostream* out) { *out << block.profile << block.number; }
 
-class FullStackSeeds : public testing::TestWithParam<Block> {};
+class FullStackSeeds : public ::testing::TestWithParam<Block> {};
 
 TEST_P(FullStackSeeds, EveryPromiseHolds) {
   const std::uint64_t seeds = std::max<std::uint64_t>(1, GetParam().seeds / scale);
@@ -55,7 +55,7 @@ std::vector<Block> blocks() {
   return out;
 }
 
-INSTANTIATE_TEST_SUITE_P(All, FullStackSeeds, testing::ValuesIn(blocks()),
+INSTANTIATE_TEST_SUITE_P(All, FullStackSeeds, ::testing::ValuesIn(blocks()),
                          [](const auto& instance) {
                            std::string name =
                                instance.param.profile + std::to_string(instance.param.number);

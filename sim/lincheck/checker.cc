@@ -13,8 +13,6 @@
 namespace grey::lincheck {
 namespace {
 
-using Operations = std::vector<OperationIndex>;
-
 std::map<Text, Operations> by_key(const History& history) {
   std::map<Text, Operations> keys;
   const std::vector<Operation>& operations = history.operations();

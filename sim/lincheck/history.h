@@ -76,6 +76,7 @@ struct Operation {
 };
 
 using OperationIndex = std::uint32_t;
+using Operations = std::vector<OperationIndex>;
 
 class History {
  public:

@@ -10,7 +10,6 @@
 namespace grey::lincheck {
 namespace {
 
-using Operations = std::vector<OperationIndex>;
 using Chosen = std::set<OperationIndex>;
 
 /// True if nobody can notice that `write` is gone: whatever asks for the state either cannot have

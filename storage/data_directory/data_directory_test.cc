@@ -31,7 +31,7 @@ bool says(const Error& error, std::string_view text) {
   return error.detail.find(text) != std::string::npos;
 }
 
-class DataDirectoryTest : public testing::Test {
+class DataDirectoryTest : public ::testing::Test {
  protected:
   Status init() { return DataDirectory::init(path_, owner, 1234, make_engine); }
 

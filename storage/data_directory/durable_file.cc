@@ -25,7 +25,7 @@ ErrorCode code_of(int number) {
   }
 }
 
-std::unexpected<Error> failed(std::string what) {
+std::unexpected<Error> failed_by_errno(std::string what) {
   return std::unexpected(storage_error(errno, std::move(what)));
 }
 
@@ -33,7 +33,7 @@ Status write_all(int file, std::string_view content, const std::string& path) {
   while (!content.empty()) {
     const ssize_t written = ::write(file, content.data(), content.size());
     if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return failed("writing " + path);
+    if (written < 0) return failed_by_errno("writing " + path);
     content.remove_prefix(static_cast<std::size_t>(written));
   }
   return {};
@@ -56,7 +56,7 @@ FileDescriptor::~FileDescriptor() {
 
 Result<FileDescriptor> open_file(const std::string& path, int flags) {
   const int number = ::open(path.c_str(), flags | O_CLOEXEC, 0640);
-  if (number < 0) return failed("opening " + path);
+  if (number < 0) return failed_by_errno("opening " + path);
   return FileDescriptor(number);
 }
 
@@ -68,7 +68,7 @@ Result<std::string> read_file(const std::string& path, std::size_t bytes_max) {
   while (size < content.size()) {
     const ssize_t got = ::read(file->number(), content.data() + size, content.size() - size);
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return failed("reading " + path);
+    if (got < 0) return failed_by_errno("reading " + path);
     if (got == 0) break;
     size += static_cast<std::size_t>(got);
   }
@@ -86,7 +86,8 @@ Status write_file_durably(const std::string& directory, const std::string& name,
     if (auto status = write_all(file->number(), content, temporary); !status) return status;
     if (auto status = sync(file->number(), temporary); !status) return status;
   }
-  if (std::rename(temporary.c_str(), path.c_str()) != 0) return failed("renaming to " + path);
+  if (std::rename(temporary.c_str(), path.c_str()) != 0)
+    return failed_by_errno("renaming to " + path);
   return sync_directory(directory);
 }
 

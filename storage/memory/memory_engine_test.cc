@@ -9,7 +9,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-class MemoryEngineTest : public testing::Test {
+class MemoryEngineTest : public ::testing::Test {
  protected:
   void open() {
     engine_.reset();

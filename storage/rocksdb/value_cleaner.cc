@@ -25,7 +25,7 @@ constexpr std::size_t asked_for_max = 32;
 constexpr std::uint64_t looks_for_each_new_file = 4;
 constexpr std::size_t asked_at_once = 32;  // of what RocksDB looks up together
 
-std::uint64_t sum_of(const std::vector<KeptValue>& values) {
+std::uint64_t total_bytes_of(const std::vector<KeptValue>& values) {
   std::uint64_t bytes = 0;
   for (const KeptValue& value : values) bytes += value.key.size() + value_bytes_of(value.reference);
   return bytes;
@@ -91,7 +91,7 @@ bool ValueCleaner::look_at(std::uint64_t number) {
   std::uint64_t used_bytes = sampled_bytes(*values);
   if (used_bytes == 0) {
     drop_unused(*values);
-    used_bytes = sum_of(*values);
+    used_bytes = total_bytes_of(*values);
     if (values->empty()) leave(number);
   }
   return used_bytes < to_.kept.note_used(number, used_bytes) / 2;
@@ -103,7 +103,7 @@ std::uint64_t ValueCleaner::sampled_bytes(const std::vector<KeptValue>& values) 
   std::vector<KeptValue> sample;
   for (std::size_t i = ++samples_ % step; i < values.size(); i += step) sample.push_back(values[i]);
   drop_unused(sample);
-  return step * sum_of(sample);
+  return step * total_bytes_of(sample);
 }
 
 /// Nothing refers to the file, and nothing will again.

@@ -36,7 +36,7 @@ Bytes end_of_file(ByteView key) {
 }
 
 /// The number in a path or name such as 17.value.
-std::optional<std::uint64_t> number_in(ByteView name) {
+std::optional<std::uint64_t> value_file_number(ByteView name) {
   if (!name.ends_with(suffix)) return std::nullopt;
   name.remove_suffix(suffix.size());
   std::uint64_t number = 0;
@@ -90,7 +90,7 @@ Status ValueFiles::open() {
       files_->DeleteFile(database_.GetName() + "/" + name, IOOptions(), nullptr)
           .PermitUncheckedError();
     }
-    const auto number = number_in(name);
+    const auto number = value_file_number(name);
     if (!number) continue;
     next_number_ = std::max(next_number_, *number + 1);
     const auto key = key_in(path_of(*number));

@@ -24,8 +24,6 @@ using testing::HasSubstr;
 using testing::Not;
 using Json = nlohmann::json;
 
-constexpr Duration patience = seconds(60);
-
 std::uint16_t admin_port(const Scene& scene, std::uint32_t node) {
   return scene.cluster.nodes()[node - 1].admin_port;
 }

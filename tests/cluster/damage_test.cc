@@ -11,9 +11,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr Duration patience = seconds(60);
-
-class DamagedFiles : public testing::Test {
+class DamagedFiles : public ::testing::Test {
  protected:
   void SetUp() override {
     ASSERT_NO_FATAL_FAILURE(scene_.start_all());

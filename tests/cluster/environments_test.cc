@@ -28,7 +28,7 @@ std::string read_text(const std::string& path) {
   return content.str();
 }
 
-class Environments : public testing::Test {
+class Environments : public ::testing::Test {
  protected:
   Environments() { write_config("one"); }
 

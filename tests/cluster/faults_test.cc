@@ -10,9 +10,8 @@ namespace {
 
 /// Puts of new keys go on all the time; each wait asks that many more be acknowledged.
 constexpr std::uint64_t some = 300;
-constexpr Duration patience = seconds(60);
 
-class Faults : public testing::TestWithParam<std::uint32_t> {
+class Faults : public ::testing::TestWithParam<std::uint32_t> {
  protected:
   void SetUp() override {
     ASSERT_NO_FATAL_FAILURE(scene_.start_all());
@@ -37,7 +36,7 @@ class Faults : public testing::TestWithParam<std::uint32_t> {
   SyncClient client_{scene_.client_options()};
   load::PutLoad load_{client_, scene_.load_options("faults/")};
 };
-INSTANTIATE_TEST_SUITE_P(Node, Faults, testing::Values(1, 2, 3),
+INSTANTIATE_TEST_SUITE_P(Node, Faults, ::testing::Values(1, 2, 3),
                          [](const auto& param) { return "n" + std::to_string(param.param); });
 
 TEST_P(Faults, KilledAndRestarted) {

@@ -10,7 +10,7 @@ namespace {
 // 100,000 take bench/list_under_writes; this many show the same in a few seconds.
 constexpr std::size_t keys = 5000;
 
-class Listing : public testing::Test {
+class Listing : public ::testing::Test {
  protected:
   void SetUp() override { ASSERT_NO_FATAL_FAILURE(scene_.start_all()); }
   load::ListCheckOptions options(std::size_t page_keys) const {

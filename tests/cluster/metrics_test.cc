@@ -37,7 +37,6 @@ using boost::asio::ip::tcp;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-constexpr Duration patience = seconds(60);
 constexpr std::uint32_t logless = 3;  // the node whose log nobody reads
 
 // ---- the document -----------------------------------------------------------------------------
@@ -111,7 +110,7 @@ class Watcher {
   std::thread thread_;
 };
 
-class MetricExercises : public testing::Test {
+class MetricExercises : public ::testing::Test {
  protected:
   MetricExercises() {
     for (const std::string_view name : cluster::testing::moved_by_processes) {

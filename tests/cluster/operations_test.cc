@@ -10,12 +10,12 @@ namespace {
 
 using boost::system::error_code;
 
-class Operations : public testing::TestWithParam<const char*> {
+class Operations : public ::testing::TestWithParam<const char*> {
  protected:
   void SetUp() override { ASSERT_NO_FATAL_FAILURE(scene_.start_all()); }
   Scene scene_{GetParam()};
 };
-INSTANTIATE_TEST_SUITE_P(Transport, Operations, testing::Values("io_uring", "asio"),
+INSTANTIATE_TEST_SUITE_P(Transport, Operations, ::testing::Values("io_uring", "asio"),
                          [](const auto& param) { return std::string(param.param); });
 
 TEST_P(Operations, PutGetRemoveAndCompareAndSwap) {

@@ -8,9 +8,7 @@
 namespace grey::cluster_test {
 namespace {
 
-constexpr Duration patience = seconds(60);
-
-class Rebuild : public testing::Test {
+class Rebuild : public ::testing::Test {
  protected:
   void SetUp() override { ASSERT_NO_FATAL_FAILURE(scene_.start_all()); }
 

@@ -19,6 +19,9 @@ namespace grey::cluster_test {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
+/// How long a test waits for what must come; only a failure takes that long.
+inline constexpr Duration patience = seconds(60);
+
 /// GREY_TRANSPORT, as for every program of Grey; else the node's own choice.
 std::string chosen_transport();
 

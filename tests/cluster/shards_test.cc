@@ -17,7 +17,7 @@ std::uint64_t figure(const protocol::NodeStatus& status, const std::string& name
   return found == figures.end() ? 0 : found->second;
 }
 
-class Shards : public testing::Test {
+class Shards : public ::testing::Test {
  protected:
   ~Shards() override { ::unsetenv("GREY_CORES"); }
 

@@ -70,7 +70,7 @@ TEST(TransportChoice, AutomaticSurvivesAHalfDeniedIoUring) {
   });
 }
 
-class TransportSettings : public testing::Test {
+class TransportSettings : public ::testing::Test {
  protected:
   void TearDown() override { ::unsetenv("GREY_TRANSPORT"); }  // NOLINT(concurrency-mt-unsafe)
 

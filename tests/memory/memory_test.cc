@@ -29,7 +29,7 @@ constexpr bool memory_is_real = false;  // a sanitizer multiplies it
 constexpr bool memory_is_real = true;
 #endif
 
-class Memory : public testing::Test {
+class Memory : public ::testing::Test {
  protected:
   void start(std::uint64_t budget_bytes, std::uint64_t value_bytes_max = mib,
              std::uint64_t connections = 100) {
@@ -115,7 +115,7 @@ TEST_F(Memory, ClientsThatDoNotReadAreBoundedAndCutOff) {
   ASSERT_FALSE(ec) << ec.message();
   const std::uint64_t honest = counters(target)["connections_of_clients"];
   const auto clients = connect_attackers();
-  ASSERT_FALSE(testing::Test::HasFailure());
+  ASSERT_FALSE(::testing::Test::HasFailure());
 
   // Each asks for answers until its own are no longer taken by the kernel (not all at once: then
   // most would be refused and be small), offers 103 MiB of writes, and reads nothing.
@@ -158,7 +158,7 @@ TEST_F(Memory, ClientsThatDoNotReadAreBoundedAndCutOff) {
 TEST_F(Memory, MessagesThatDoNotFitAreRefusedWhole) {
   ASSERT_NO_FATAL_FAILURE(start(1536 * mib, 64 * mib));
   const auto clients = connect_attackers();
-  ASSERT_FALSE(testing::Test::HasFailure());
+  ASSERT_FALSE(::testing::Test::HasFailure());
   const SharedBytes value(Bytes(64 * mib, 'c'));
   for (std::size_t i = 0; i < clients.size(); ++i) {
     EXPECT_TRUE(clients[i]->put("huge/" + std::to_string(i), value));

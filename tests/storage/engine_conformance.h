@@ -4,7 +4,7 @@
 
 namespace grey::storage {
 
-class EngineConformance : public testing::TestWithParam<EngineKind> {
+class EngineConformance : public ::testing::TestWithParam<EngineKind> {
  protected:
   void SetUp() override { harness_ = GetParam().make(); }
   EngineHarness& on() { return *harness_; }

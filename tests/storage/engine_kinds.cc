@@ -62,7 +62,7 @@ MemoryDiskOptions unhurried() {
 
 INSTANTIATE_TEST_SUITE_P(
     Engines, EngineConformance,
-    testing::Values(
+    ::testing::Values(
         EngineKind{"memory", [] { return std::make_unique<MemoryHarness>(MemoryDiskOptions{}); }},
         EngineKind{"memory_slow", [] { return std::make_unique<MemoryHarness>(unhurried()); }},
         EngineKind{"rocksdb", [] { return std::make_unique<RocksDbHarness>(RocksDbOptions{}); }},

@@ -12,7 +12,7 @@
 namespace grey::storage {
 namespace {
 
-class JournalTest : public testing::Test {
+class JournalTest : public ::testing::Test {
  protected:
   Status open(std::uint64_t file_bytes = 4 * journal_block_bytes) {
     journal_.reset();

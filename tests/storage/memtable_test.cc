@@ -31,7 +31,7 @@ Bytes some_key(Random& random) {
   return key;
 }
 
-class MemtableTest : public testing::TestWithParam<std::uint64_t> {
+class MemtableTest : public ::testing::TestWithParam<std::uint64_t> {
  protected:
   using Model = std::map<Bytes, Bytes>;
 
@@ -88,7 +88,7 @@ class MemtableTest : public testing::TestWithParam<std::uint64_t> {
   std::unique_ptr<rocksdb::DB> database_;
   Model model_;
 };
-INSTANTIATE_TEST_SUITE_P(Seed, MemtableTest, testing::Range<std::uint64_t>(1, 6));
+INSTANTIATE_TEST_SUITE_P(Seed, MemtableTest, ::testing::Range<std::uint64_t>(1, 6));
 
 TEST_P(MemtableTest, HasWhatAMapWouldHave) {
   for (int i = 0; i < 4000; ++i) ASSERT_NO_FATAL_FAILURE(change_something());

@@ -175,7 +175,7 @@ TEST_P(RocksDbBackgroundFaults, AFailedSyncOfATableIsFatalToo) {
   EXPECT_TRUE(holds(1000)) << "the journal still has it";
 }
 
-INSTANTIATE_TEST_SUITE_P(Writer, RocksDbBackgroundFaults, testing::Bool(), writer_name);
+INSTANTIATE_TEST_SUITE_P(Writer, RocksDbBackgroundFaults, ::testing::Bool(), writer_name);
 
 TEST_F(RocksDbFaults, AJournalDamagedAnywhereIsRefused) {
   for (int i = 0; i < 20; ++i) EXPECT_EQ(commit(i, 500), ErrorCode::ok);

@@ -25,7 +25,7 @@ inline void flip_byte(const std::string& path, std::uintmax_t at) {
   file.put(static_cast<char>(byte ^ 0x10));
 }
 
-class RocksDbFixture : public testing::Test {
+class RocksDbFixture : public ::testing::Test {
  protected:
   RocksDbFixture() {
     options_.file_system = disk_;
@@ -151,7 +151,7 @@ class RocksDbWriters : public RocksDbFixture, public testing::WithParamInterface
  private:
   std::shared_ptr<LoopWrites> loop_files_;  // null: the thread writes
 };
-inline std::string writer_name(const testing::TestParamInfo<bool>& writer) {
+inline std::string writer_name(const ::testing::TestParamInfo<bool>& writer) {
   return writer.param ? "loop" : "thread";
 }
 

@@ -184,7 +184,7 @@ TEST_P(RocksDbPower, ACutLosesNoValueThatStaysInTheJournal) {
   EXPECT_LT(files, 60u) << "of hundreds that were filled";
 }
 
-INSTANTIATE_TEST_SUITE_P(Writer, RocksDbPower, testing::Bool(), writer_name);
+INSTANTIATE_TEST_SUITE_P(Writer, RocksDbPower, ::testing::Bool(), writer_name);
 
 }  // namespace
 }  // namespace grey::storage

@@ -58,8 +58,8 @@ std::unique_ptr<Lab> make_foreign() { return std::make_unique<ThreadLab>(on_fore
 std::unique_ptr<Lab> make_strand() { return std::make_unique<ThreadLab>(on_strand); }
 
 const auto labs =
-    testing::Values(LabKind{"own_context", make_own}, LabKind{"foreign_context", make_foreign},
-                    LabKind{"strand", make_strand});
+    ::testing::Values(LabKind{"own_context", make_own}, LabKind{"foreign_context", make_foreign},
+                      LabKind{"strand", make_strand});
 INSTANTIATE_TEST_SUITE_P(asio, Conformance, labs, lab_name);
 INSTANTIATE_TEST_SUITE_P(asio, SocketConformance, labs, lab_name);
 

@@ -102,11 +102,11 @@ inline Bytes noise(std::size_t size, std::uint64_t seed) {
 }
 
 /// What every transport passes.
-class Conformance : public testing::TestWithParam<LabKind> {};
+class Conformance : public ::testing::TestWithParam<LabKind> {};
 /// What those on real sockets pass as well.
-class SocketConformance : public testing::TestWithParam<LabKind> {};
+class SocketConformance : public ::testing::TestWithParam<LabKind> {};
 
 /// For INSTANTIATE_TEST_SUITE_P.
-inline std::string lab_name(const testing::TestParamInfo<LabKind>& lab) { return lab.param.name; }
+inline std::string lab_name(const ::testing::TestParamInfo<LabKind>& lab) { return lab.param.name; }
 
 }  // namespace grey::transport

@@ -60,8 +60,8 @@ std::unique_ptr<Lab> make_hostile() {
 }
 
 INSTANTIATE_TEST_SUITE_P(sim, Conformance,
-                         testing::Values(LabKind{"quiet", make_quiet},
-                                         LabKind{"hostile", make_hostile}),
+                         ::testing::Values(LabKind{"quiet", make_quiet},
+                                           LabKind{"hostile", make_hostile}),
                          lab_name);
 
 }  // namespace

@@ -27,8 +27,8 @@ std::unique_ptr<Lab> cooperative_lab() { return std::make_unique<ThreadLab>(make
 std::unique_ptr<Lab> squeezed_lab() { return std::make_unique<ThreadLab>(make_squeezed); }
 
 const auto labs =
-    testing::Values(LabKind{"usual", usual_lab}, LabKind{"cooperative", cooperative_lab},
-                    LabKind{"squeezed", squeezed_lab});
+    ::testing::Values(LabKind{"usual", usual_lab}, LabKind{"cooperative", cooperative_lab},
+                      LabKind{"squeezed", squeezed_lab});
 
 INSTANTIATE_TEST_SUITE_P(uring, Conformance, labs, lab_name);
 INSTANTIATE_TEST_SUITE_P(uring, SocketConformance, labs, lab_name);

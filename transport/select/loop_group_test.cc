@@ -14,7 +14,7 @@ namespace {
 
 namespace net = boost::asio;
 
-class Groups : public testing::TestWithParam<TransportKind> {
+class Groups : public ::testing::TestWithParam<TransportKind> {
  protected:
   Groups() {
     auto made = LoopGroup::make(GetParam(), 3);
@@ -67,7 +67,7 @@ TEST_P(Groups, ConnectionsArriveOnTheLoopThatTheyAskFor) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Real, Groups,
-                         testing::Values(TransportKind::automatic, TransportKind::asio),
+                         ::testing::Values(TransportKind::automatic, TransportKind::asio),
                          [](const auto& kind) {
                            return kind.param == TransportKind::asio ? "asio" : "automatic";
                          });

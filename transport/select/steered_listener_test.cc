@@ -90,7 +90,7 @@ std::optional<std::size_t> by_digit(std::string_view bytes) {
   return static_cast<std::size_t>(bytes[1] - '0');
 }
 
-class Steering : public testing::TestWithParam<TransportKind> {
+class Steering : public ::testing::TestWithParam<TransportKind> {
  protected:
   void listen(asio::SteeringOptions options) {
     options.loops = 2;
@@ -191,7 +191,7 @@ TEST_P(Steering, AnAddressInUseIsAClearError) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Transports, Steering,
-                         testing::Values(TransportKind::automatic, TransportKind::asio),
+                         ::testing::Values(TransportKind::automatic, TransportKind::asio),
                          [](const auto& kind) {
                            return kind.param == TransportKind::asio ? "asio" : "automatic";
                          });

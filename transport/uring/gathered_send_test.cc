@@ -15,7 +15,7 @@ Bytes joined(const msghdr& message) {
   return bytes;
 }
 
-SendBatch batch_of(std::size_t pieces, Random& random) {
+SendBatch random_batch(std::size_t pieces, Random& random) {
   SendBatch batch;
   for (std::size_t i = 0; i < pieces; ++i) {
     const auto fill = static_cast<char>(random.next());
@@ -33,7 +33,7 @@ TEST(GatheredSend, EveryByteOnceInOrderWhateverTheKernelTakes) {
   Random random(3);
   GatheredSend send;
   for (int round = 0; round < 200; ++round) {
-    SendBatch batch = batch_of(1 + random.below(20), random);
+    SendBatch batch = random_batch(1 + random.below(20), random);
     const Bytes expected = batch.flatten();
     send.begin(std::move(batch));
     Bytes taken;

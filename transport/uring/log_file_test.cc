@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t block_bytes = 4096;
 
-class LogFileTest : public testing::Test {
+class LogFileTest : public ::testing::Test {
  protected:
   LogFileTest() {
     const int descriptor = ::mkstemp(path_.data());
@@ -156,7 +156,7 @@ TEST_P(ShortWrite, IsFollowedByOneOfTheRest) {
   EXPECT_EQ(answers, 1);
   EXPECT_EQ(content(), Bytes(block_bytes, '.') + Bytes(blocks) + Bytes(block_bytes, '.'));
 }
-INSTANTIATE_TEST_SUITE_P(LogFile, ShortWrite, testing::Bool());
+INSTANTIATE_TEST_SUITE_P(LogFile, ShortWrite, ::testing::Bool());
 
 }  // namespace
 }  // namespace grey::transport::uring

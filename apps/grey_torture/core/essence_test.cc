@@ -13,7 +13,7 @@ using lincheck::Record;
 using lincheck::Verdict;
 
 /// One operation after the other.
-class Essence : public testing::Test {
+class Essence : public ::testing::Test {
  protected:
   Record next(Kind kind, Outcome outcome) {
     Record record;

@@ -12,7 +12,7 @@ using lincheck::Outcome;
 using lincheck::Record;
 using std::chrono::seconds;
 
-class LiveKeysTest : public testing::Test {
+class LiveKeysTest : public ::testing::Test {
  protected:
   Record record(const LiveKeys::Turn& turn, Outcome outcome = Outcome::ok) {
     Record out;

@@ -33,7 +33,7 @@ void add_to(Json& out, const BatchEntry& entry) {
 }
 
 // "3: ok  cart/17  3 apples"
-std::string text_of(const BatchEntry& entry) {
+std::string entry_text(const BatchEntry& entry) {
   std::string out = std::to_string(entry.line) + ": " + outcome_name(entry.code) + "  " +
                     show_bytes_as_text(entry.key, true);
   if (has_value(entry)) out += "  " + show_bytes_as_text(entry.outcome.value, true);
@@ -49,7 +49,7 @@ std::string text_of(const BatchEntry& entry) {
 std::string BatchPrinter::one(const BatchEntry& entry) {
   const bool first = count_++ == 0;
   if (format_ == OutputFormat::raw) return outcome_name(entry.code) + "\n";
-  if (format_ == OutputFormat::table) return text_of(entry);
+  if (format_ == OutputFormat::table) return entry_text(entry);
   Json object = Json::object();
   if (format_ == OutputFormat::ndjson) object["schema"] = "grey/outcome/1";
   add_to(object, entry);

@@ -27,7 +27,7 @@ std::vector<std::string> row_of(std::string name, std::uint64_t failed, const Hi
   return row;
 }
 
-std::string text_of(const BenchReport& report) {
+std::string bench_text(const BenchReport& report) {
   const Results& results = report.results;
   std::vector<Column> columns = {
       {"latency"}, {"succeeded", Align::right}, {"failed", Align::right}, {"mean", Align::right}};
@@ -70,7 +70,7 @@ std::string text_of(const BenchReport& report) {
   return out;
 }
 
-Json json_of(const Histogram& latency) {
+Json latency_json(const Histogram& latency) {
   Json out = {{"count", latency.count()}, {"mean_ms", in_milliseconds(latency.mean())}};
   for (const auto& [percent, name] : told_percentiles) {
     out[std::string(name) + "_ms"] = in_milliseconds(latency.percentile(percent));
@@ -79,7 +79,7 @@ Json json_of(const Histogram& latency) {
   return out;
 }
 
-Json json_of(const BenchReport& report) {
+Json bench_json(const BenchReport& report) {
   const Results& results = report.results;
   Json errors = Json::object();
   for (const auto& [code, count] : results.errors) errors[std::string(error_name(code))] = count;
@@ -88,7 +88,7 @@ Json json_of(const BenchReport& report) {
     const load::KindResults& kind = results.by_kind[i];
     if (kind.latency.count() + kind.failed == 0) continue;
     operations[std::string(load::kind_name(static_cast<load::Kind>(i)))] = {
-        {"failed", kind.failed}, {"latency", json_of(kind.latency)}};
+        {"failed", kind.failed}, {"latency", latency_json(kind.latency)}};
   }
   Json intervals = Json::array();
   for (std::size_t i = 0; i < results.intervals.size(); ++i) {
@@ -96,7 +96,7 @@ Json json_of(const BenchReport& report) {
     intervals.push_back({{"at_s", in_seconds(results.interval) * static_cast<double>(i)},
                          {"ok", interval.ok},
                          {"failed", interval.failed},
-                         {"latency", json_of(interval.latency)}});
+                         {"latency", latency_json(interval.latency)}});
   }
   Json environment = Json::object();
   for (const auto& [name, value] : report.environment) environment[name] = value;
@@ -121,8 +121,8 @@ Json json_of(const BenchReport& report) {
   out["reads_of_absent_keys"] = results.absent;
   out["conflicts"] = results.conflicts;
   out["errors"] = errors;
-  out["latency"] = json_of(results.latency);
-  out["failed_latency"] = json_of(results.failed_latency);
+  out["latency"] = latency_json(results.latency);
+  out["failed_latency"] = latency_json(results.failed_latency);
   out["operations"] = operations;
   out["interval_s"] = in_seconds(results.interval);
   out["intervals"] = intervals;
@@ -166,8 +166,8 @@ std::vector<std::string> warnings_of(const BenchReport& report) {
 }
 
 std::string print_bench(const BenchReport& report, OutputFormat format) {
-  if (is_json(format)) return dump(json_of(report), format);
-  if (format == OutputFormat::table) return text_of(report);
+  if (is_json(format)) return dump(bench_json(report), format);
+  if (format == OutputFormat::table) return bench_text(report);
   return std::to_string(static_cast<std::uint64_t>(report.results.per_second())) + "\n";
 }
 

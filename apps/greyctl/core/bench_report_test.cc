@@ -10,7 +10,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-BenchReport sample() {
+BenchReport sample_bench() {
   load::Account account(Duration{0}, seconds(4));
   for (int i = 0; i < 400; ++i) {
     const Duration due = milliseconds(10 * i);
@@ -38,7 +38,7 @@ void add_failure(BenchReport& report, ErrorCode code) {
 }
 
 TEST(BenchReport, PeopleGetEveryKindAndTheThroughput) {
-  const std::string text = print_bench(sample(), OutputFormat::table);
+  const std::string text = print_bench(sample_bench(), OutputFormat::table);
   for (const char* part : {"read ", "update ", "all ", "p99.99", "throughput", "of 100 offered"}) {
     EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
   }
@@ -46,7 +46,7 @@ TEST(BenchReport, PeopleGetEveryKindAndTheThroughput) {
 }
 
 TEST(BenchReport, ProgramsGetTheSchemaAndEveryFigure) {
-  const auto json = nlohmann::json::parse(print_bench(sample(), OutputFormat::json));
+  const auto json = nlohmann::json::parse(print_bench(sample_bench(), OutputFormat::json));
   EXPECT_EQ(json["schema"], "grey/bench/1");
   EXPECT_EQ(json["latency"]["count"], 400);
   EXPECT_EQ(json["operations"].size(), 2u);
@@ -56,11 +56,11 @@ TEST(BenchReport, ProgramsGetTheSchemaAndEveryFigure) {
 }
 
 TEST(BenchReport, TheExitCodeSaysWhetherAllWasDone) {
-  BenchReport report = sample();
+  BenchReport report = sample_bench();
   EXPECT_EQ(exit_code_of(report), ExitCode::ok);
   report.results.unsent = 1;
   EXPECT_EQ(exit_code_of(report), ExitCode::degraded);
-  report = sample();
+  report = sample_bench();
   add_failure(report, ErrorCode::overloaded);
   EXPECT_EQ(exit_code_of(report), ExitCode::degraded);
   add_failure(report, ErrorCode::outcome_unknown);
@@ -69,7 +69,7 @@ TEST(BenchReport, TheExitCodeSaysWhetherAllWasDone) {
 }
 
 TEST(BenchReport, DoubtfulFiguresSaySo) {
-  BenchReport report = sample();
+  BenchReport report = sample_bench();
   report.rate = 0;
   report.results.late = 5;
   report.results.unsent = 6;
@@ -78,7 +78,7 @@ TEST(BenchReport, DoubtfulFiguresSaySo) {
 }
 
 TEST(BenchPage, IsOneFileWithAllThatBelongsToIt) {
-  BenchReport report = sample();
+  BenchReport report = sample_bench();
   add_failure(report, ErrorCode::overloaded);
   const std::string page = bench_page(report);
   for (const char* part :

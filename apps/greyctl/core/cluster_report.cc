@@ -60,11 +60,11 @@ std::string place_of(const NodeView& node) {
       true);
 }
 
-std::string name_of(const NodeView& node) {
+std::string node_title(const NodeView& node) {
   return "node " + std::to_string(node.id) + " (" + show_bytes_as_text(node.endpoint, true) + ")";
 }
 
-std::string table_of(const ClusterReport& report) {
+std::string node_table(const ClusterReport& report) {
   Table table({{"NODE", Align::right},
                {"ENDPOINT"},
                {"RACK/ZONE"},
@@ -106,14 +106,14 @@ std::string transport_lines(const ClusterReport& report) {
   return out;
 }
 
-std::string text_of(const ClusterReport& report) {
+std::string cluster_text(const ClusterReport& report) {
   const ClusterView& cluster = report.cluster;
   const std::size_t nodes = report.nodes.size();
   std::string out = "cluster " + show_bytes_as_text(cluster.cluster_id, true) + ", epoch " +
                     std::to_string(cluster.epoch) + ", " + std::to_string(nodes) +
                     (nodes == 1 ? " node" : " nodes") + ", " +
                     std::to_string(cluster.replication_factor) + " replicas a key, server " +
-                    show_bytes_as_text(cluster.server_version, true) + "\n\n" + table_of(report) +
+                    show_bytes_as_text(cluster.server_version, true) + "\n\n" + node_table(report) +
                     "\n" + transport_lines(report);
   const std::vector<std::string> troubles = report.troubles();
   if (troubles.empty()) return out + "healthy: every node serves and sees its peers\n";
@@ -121,7 +121,7 @@ std::string text_of(const ClusterReport& report) {
   return out;
 }
 
-Json json_of(const NodeReport& row) {
+Json node_json(const NodeReport& row) {
   Json out = {{"id", row.node.id},
               {"endpoint", row.node.endpoint},
               {"rack", row.node.rack},
@@ -145,11 +145,12 @@ std::vector<std::string> ClusterReport::troubles() const {
   for (const NodeReport& row : nodes) answered[std::to_string(row.node.id)] = row.answered;
   for (const NodeReport& row : nodes) {
     if (!row.answered) {
-      out.push_back(name_of(row.node) + " is unreachable: " + show_bytes_as_text(row.error, true));
+      out.push_back(node_title(row.node) +
+                    " is unreachable: " + show_bytes_as_text(row.error, true));
       continue;
     }
     if (const std::string state = text_at(row.document, "state"); state != "serving") {
-      out.push_back(name_of(row.node) + " is " + state);
+      out.push_back(node_title(row.node) + " is " + state);
     }
     for (const Json& peer : peers_of(row.document)) {
       const std::string id = shown_number_at(peer, "node");
@@ -157,7 +158,7 @@ std::vector<std::string> ClusterReport::troubles() const {
       if (is_up(peer) || (answered.contains(id) && !answered[id])) continue;
       const Json& figures = map_at(peer, "figures");
       const bool dead = figures.value("presumed_dead", Json(0)) != Json(0);
-      out.push_back(name_of(row.node) + " cannot reach node " + id +
+      out.push_back(node_title(row.node) + " cannot reach node " + id +
                     (dead ? ", which it presumes dead: " : ": ") + text_at(peer, "last_error"));
     }
   }
@@ -165,20 +166,20 @@ std::vector<std::string> ClusterReport::troubles() const {
 }
 
 std::string print_cluster(const ClusterReport& report, OutputFormat format) {
-  if (format == OutputFormat::table) return text_of(report);
+  if (format == OutputFormat::table) return cluster_text(report);
   const std::vector<std::string> troubles = report.troubles();
   if (format == OutputFormat::raw) return troubles.empty() ? "healthy\n" : "degraded\n";
   if (format == OutputFormat::ndjson) {
     std::string lines;
     for (const NodeReport& row : report.nodes) {
       Json node = {{"schema", "grey/node/1"}};
-      node.update(json_of(row));
+      node.update(node_json(row));
       lines += dump(node, format);
     }
     return lines;
   }
   Json nodes = Json::array();
-  for (const NodeReport& row : report.nodes) nodes.push_back(json_of(row));
+  for (const NodeReport& row : report.nodes) nodes.push_back(node_json(row));
   const ClusterView& cluster = report.cluster;
   return dump({{"schema", "grey/status/1"},
                {"cluster_id", cluster.cluster_id},

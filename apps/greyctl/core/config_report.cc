@@ -49,7 +49,7 @@ std::vector<Row> rows_of(const Settings& settings, bool secret_in_environment) {
   return rows;
 }
 
-std::string text_of(const Settings& settings, const std::vector<Row>& rows) {
+std::string settings_text(const Settings& settings, const std::vector<Row>& rows) {
   Table table({{"SETTING"}, {"VALUE"}, {"GIVEN BY"}, {""}});
   for (const Row& row : rows) {
     table.add({row.name, show_bytes_as_text(row.value.value_or(meaning_of_none(row.name)), true),
@@ -67,7 +67,7 @@ std::string text_of(const Settings& settings, const std::vector<Row>& rows) {
 std::string print_settings(const Settings& settings, bool secret_in_environment,
                            OutputFormat format) {
   const std::vector<Row> rows = rows_of(settings, secret_in_environment);
-  if (format == OutputFormat::table) return text_of(settings, rows);
+  if (format == OutputFormat::table) return settings_text(settings, rows);
   if (format == OutputFormat::raw) {
     std::string out;
     for (const Row& row : rows) {

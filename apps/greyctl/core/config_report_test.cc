@@ -12,7 +12,7 @@ using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-Settings sample() {
+Settings sample_settings() {
   const Layer layers[] = {
       {{Setting::timeout, {"3s", "--timeout"}}},
       {{Setting::tenant, {"the shop", "GREY_TENANT"}}},
@@ -23,7 +23,7 @@ Settings sample() {
 }
 
 TEST(ConfigReport, EachSettingHasItsGiver) {
-  const Json json = Json::parse(print_settings(sample(), false, OutputFormat::json));
+  const Json json = Json::parse(print_settings(sample_settings(), false, OutputFormat::json));
   const auto row = [&json](const std::string& name) {
     for (const Json& one : json["settings"]) {
       if (one["name"] == name) return one;
@@ -42,7 +42,7 @@ TEST(ConfigReport, EachSettingHasItsGiver) {
 }
 
 TEST(ConfigReport, PeopleGetATable) {
-  const std::string text = print_settings(sample(), false, OutputFormat::table);
+  const std::string text = print_settings(sample_settings(), false, OutputFormat::table);
   EXPECT_THAT(text, ContainsRegex("tenant +the shop +environment +GREY_TENANT\n"));
   EXPECT_THAT(text, ContainsRegex("output +.the command's own. +default\n"));
   EXPECT_THAT(text, HasSubstr("file: c.yaml\n"));
@@ -50,14 +50,14 @@ TEST(ConfigReport, PeopleGetATable) {
 }
 
 TEST(ConfigReport, RawIsForAShell) {
-  const std::string text = print_settings(sample(), true, OutputFormat::raw);
+  const std::string text = print_settings(sample_settings(), true, OutputFormat::raw);
   EXPECT_THAT(text, HasSubstr("GREY_TENANT='the shop'\n"));
   EXPECT_THAT(text, Not(HasSubstr("GREY_OUTPUT")));
   EXPECT_THAT(text, Not(HasSubstr("SECRET")));
 }
 
 TEST(ConfigReport, ASecretIsNamedAndNeverShown) {
-  Settings settings = sample();
+  Settings settings = sample_settings();
   EXPECT_THAT(print_settings(settings, true, OutputFormat::table),
               ContainsRegex("secret +.set, not shown. +environment +GREY_CLIENT_SECRET"));
   settings.secret_file = "client.secret";  // comes first

@@ -27,7 +27,7 @@ void list(std::string& out, const char* title, const std::vector<std::string>& l
   }
 }
 
-std::string text_of(const CopyReport& report) {
+std::string copy_text(const CopyReport& report) {
   using tree_copy::show;
   using tree_copy::show_bytes;
   const tree_copy::Report& done = report.done;
@@ -56,7 +56,7 @@ std::string text_of(const CopyReport& report) {
          (exit_code_of(report) == ExitCode::ok ? "complete" : "INCOMPLETE, see above") + "\n";
 }
 
-Json json_of(const CopyReport& report) {
+Json copy_json(const CopyReport& report) {
   const tree_copy::Report& done = report.done;
   return {{"schema", "grey/copy/1"},
           {"command", report.command},
@@ -88,8 +88,8 @@ ExitCode exit_code_of(const CopyReport& report) {
 }
 
 std::string print_copy(const CopyReport& report, OutputFormat format) {
-  if (is_json(format)) return dump(json_of(report), format);
-  if (format == OutputFormat::table) return text_of(report);
+  if (is_json(format)) return dump(copy_json(report), format);
+  if (format == OutputFormat::table) return copy_text(report);
   return exit_code_of(report) == ExitCode::ok ? "complete\n" : "incomplete\n";
 }
 

@@ -8,7 +8,7 @@ namespace grey::ctl {
 
 namespace {
 
-std::string text_of(const DevReport& report, const std::string& export_line) {
+std::string dev_text(const DevReport& report, const std::string& export_line) {
   Table table({{"NODE", Align::right}, {"ENDPOINT"}, {"PID", Align::right}, {"DATA"}, {"LOG"}});
   for (const DevNode& node : report.nodes) {
     table.add({std::to_string(node.id), node.endpoint, std::to_string(node.pid), node.data_dir,
@@ -24,7 +24,7 @@ std::string text_of(const DevReport& report, const std::string& export_line) {
          shell_quote(report.directory) + "\n";
 }
 
-Json json_of(const DevReport& report) {
+Json dev_json(const DevReport& report) {
   Json nodes = Json::array();
   for (const DevNode& node : report.nodes) {
     nodes.push_back({{"id", node.id},
@@ -45,12 +45,12 @@ Json json_of(const DevReport& report) {
 }  // namespace
 
 std::string print_dev(const DevReport& report, OutputFormat format) {
-  if (is_json(format)) return dump(json_of(report), format);
+  if (is_json(format)) return dump(dev_json(report), format);
   std::string export_line = "export GREY_ENDPOINTS=" + report.endpoints;
   if (!report.secret_file.empty()) {
     export_line += " GREY_SECRET_FILE=" + shell_quote(report.secret_file);
   }
-  return format == OutputFormat::raw ? export_line + "\n" : text_of(report, export_line);
+  return format == OutputFormat::raw ? export_line + "\n" : dev_text(report, export_line);
 }
 
 }  // namespace grey::ctl

@@ -7,7 +7,7 @@
 namespace grey::ctl {
 namespace {
 
-std::string why(const std::string& line) {
+std::string why_no_entry(const std::string& line) {
   const auto parsed = parse_entry_line(line);
   EXPECT_TRUE(parsed || parsed.error().code == ErrorCode::usage);
   return parsed ? "" : parsed.error().detail;
@@ -42,19 +42,22 @@ TEST(EntryLine, EveryByteComesBack) {
 }
 
 TEST(EntryLine, SaysWhatIsWrong) {
-  EXPECT_EQ(why(R"({"key": "", "value": ""})"), "");
-  EXPECT_EQ(why("{"), "no JSON object");
-  EXPECT_EQ(why("[]"), "no JSON object");
-  EXPECT_EQ(why("{\"key\": \"\xff\", \"value\": \"\"}"), "no JSON object");
-  EXPECT_EQ(why(R"({"value": "v"})"), "no key");
-  EXPECT_EQ(why(R"({"key": "k"})"), "no value");
-  EXPECT_EQ(why(R"({"key": "k", "value": 3})"), "value is no string");
-  EXPECT_EQ(why(R"({"key": "k", "value": "", "ttl": 3})"), "there is no 'ttl'");
-  EXPECT_EQ(why(R"({"key": "k", "value_base64": "A"})"), "value_base64 is no base64 with padding");
-  EXPECT_EQ(why(R"({"key": "k", "value": "", "value_base64": ""})"),
+  EXPECT_EQ(why_no_entry(R"({"key": "", "value": ""})"), "");
+  EXPECT_EQ(why_no_entry("{"), "no JSON object");
+  EXPECT_EQ(why_no_entry("[]"), "no JSON object");
+  EXPECT_EQ(why_no_entry("{\"key\": \"\xff\", \"value\": \"\"}"), "no JSON object");
+  EXPECT_EQ(why_no_entry(R"({"value": "v"})"), "no key");
+  EXPECT_EQ(why_no_entry(R"({"key": "k"})"), "no value");
+  EXPECT_EQ(why_no_entry(R"({"key": "k", "value": 3})"), "value is no string");
+  EXPECT_EQ(why_no_entry(R"({"key": "k", "value": "", "ttl": 3})"), "there is no 'ttl'");
+  EXPECT_EQ(why_no_entry(R"({"key": "k", "value_base64": "A"})"),
+            "value_base64 is no base64 with padding");
+  EXPECT_EQ(why_no_entry(R"({"key": "k", "value": "", "value_base64": ""})"),
             "give value or value_base64, not both");
   for (const char* expiry : {"-1", "0", "1.5", "\"1\"", "null", "253402300800000"}) {
-    EXPECT_NE(why(std::string(R"({"key": "k", "value": "", "expires_at_ms": )") + expiry + "}"), "")
+    EXPECT_NE(
+        why_no_entry(std::string(R"({"key": "k", "value": "", "expires_at_ms": )") + expiry + "}"),
+        "")
         << expiry;
   }
 }

@@ -53,13 +53,13 @@ std::string hex_of(std::uint64_t token) {
 
 std::string or_unsaid(const std::string& text) { return text.empty() ? unsaid : text; }
 
-std::string show(const Ballot& ballot) { return ballot ? ballot.to_string() : unsaid; }
+std::string ballot_text(const Ballot& ballot) { return ballot ? ballot.to_string() : unsaid; }
 
 bool holds_value(const ReplicaView& replica) noexcept {
   return replica.state == HeldState::value || replica.state == HeldState::expired;
 }
 
-std::string table_of(const ExplainResult& told) {
+std::string replica_table(const ExplainResult& told) {
   Table table({{"REPLICA", Align::right},
                {"STATE"},
                {"PROMISED"},
@@ -67,8 +67,8 @@ std::string table_of(const ExplainResult& told) {
                {"BYTES", Align::right},
                {"XXH3-128 OF THE VALUE"}});
   for (const ReplicaView& replica : told.replicas) {
-    table.add({std::to_string(replica.node), name_of(replica.state), show(replica.promised),
-               show(replica.accepted),
+    table.add({std::to_string(replica.node), name_of(replica.state), ballot_text(replica.promised),
+               ballot_text(replica.accepted),
                holds_value(replica) ? std::to_string(replica.value_bytes) : unsaid,
                or_unsaid(replica.value_hash)});
   }
@@ -86,11 +86,12 @@ std::string home_of(const ExplainResult& told) {
   return "not known";
 }
 
-std::string text_of(const std::string& tenant, const std::string& key, const ExplainResult& told) {
+std::string explain_text(const std::string& tenant, const std::string& key,
+                         const ExplainResult& told) {
   std::string out = "key '" + show_bytes_as_text(key, true) + "' of tenant '" +
                     show_bytes_as_text(tenant, true) + "'\ntoken " + hex_of(told.token) +
                     ", range " + hex_of(told.range_begin) + " to " + hex_of(told.range_end) +
-                    ", home " + home_of(told) + "\n\n" + table_of(told) + "\n";
+                    ", home " + home_of(told) + "\n\n" + replica_table(told) + "\n";
   for (const ReplicaView& replica : told.replicas) {
     if (replica.why.empty()) continue;
     out += "node " + std::to_string(replica.node) + ": " + show_bytes_as_text(replica.why, true) +
@@ -99,7 +100,7 @@ std::string text_of(const std::string& tenant, const std::string& key, const Exp
   return out + show_bytes_as_text(told.sentence, true) + "\n";
 }
 
-Json json_of(const ReplicaView& replica) {
+Json replica_json(const ReplicaView& replica) {
   Json out = {{"node", replica.node}, {"state", name_of(replica.state)}};
   if (replica.promised) out["promised"] = replica.promised.to_string();
   if (replica.accepted) out["accepted"] = replica.accepted.to_string();
@@ -122,9 +123,9 @@ ExitCode exit_code_of(const ExplainResult& told) noexcept {
 std::string print_explanation(const std::string& tenant, const std::string& key,
                               const ExplainResult& told, OutputFormat format) {
   if (format == OutputFormat::raw) return told.sentence + "\n";
-  if (format == OutputFormat::table) return text_of(tenant, key, told);
+  if (format == OutputFormat::table) return explain_text(tenant, key, told);
   Json replicas = Json::array();
-  for (const ReplicaView& replica : told.replicas) replicas.push_back(json_of(replica));
+  for (const ReplicaView& replica : told.replicas) replicas.push_back(replica_json(replica));
   Json document = {{"schema", "grey/explain/1"}};
   put_bytes(document, "key", key);
   put_bytes(document, "tenant", tenant);

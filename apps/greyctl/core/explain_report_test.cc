@@ -10,7 +10,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-ExplainResult sample() {
+ExplainResult sample_explanation() {
   ExplainResult told;
   told.token = ~std::uint64_t{0};
   told.range_end = 5;
@@ -35,7 +35,8 @@ ExplainResult sample() {
 }
 
 TEST(ExplainReport, PeopleSeeEachReplicaAndTheSentence) {
-  const std::string text = print_explanation("shop", "a\x1b", sample(), OutputFormat::table);
+  const std::string text =
+      print_explanation("shop", "a\x1b", sample_explanation(), OutputFormat::table);
   EXPECT_THAT(text, HasSubstr("key 'a\\x1b' of tenant 'shop'"));
   EXPECT_THAT(text, HasSubstr("token ffffffffffffffff, range 0000000000000000 to "
                               "0000000000000005, home node 2"));
@@ -45,25 +46,27 @@ TEST(ExplainReport, PeopleSeeEachReplicaAndTheSentence) {
 }
 
 TEST(ExplainReport, WithoutAHomeItSaysWhoIsNext) {
-  ExplainResult told = sample();
+  ExplainResult told = sample_explanation();
   told.home = 0;
   EXPECT_THAT(print_explanation("shop", "k", told, OutputFormat::table),
               HasSubstr("home none yet (node 2 with its next write)"));
 }
 
 TEST(ExplainReport, ProgramsGetTheSame) {
-  const Json json = Json::parse(print_explanation("shop", "k", sample(), OutputFormat::ndjson));
+  const Json json =
+      Json::parse(print_explanation("shop", "k", sample_explanation(), OutputFormat::ndjson));
   EXPECT_EQ(json["schema"], "grey/explain/1");
   EXPECT_EQ(json["home"], 2);
   EXPECT_EQ(json["read"], "value");
   EXPECT_EQ(json["replicas"][0]["accepted"], "1.7.n2.3.42");
   EXPECT_EQ(json["replicas"][1]["state"], "no_answer");
   EXPECT_FALSE(json["replicas"][1].contains("value_bytes"));
-  EXPECT_EQ(print_explanation("shop", "k", sample(), OutputFormat::raw), "a read would succeed\n");
+  EXPECT_EQ(print_explanation("shop", "k", sample_explanation(), OutputFormat::raw),
+            "a read would succeed\n");
 }
 
 TEST(ExplainReport, OnlyAReadThatWouldFailIsAFailure) {
-  ExplainResult told = sample();
+  ExplainResult told = sample_explanation();
   EXPECT_EQ(exit_code_of(told), ExitCode::ok);
   told.outlook = ReadOutlook::finishes_write;
   EXPECT_EQ(exit_code_of(told), ExitCode::ok);

@@ -7,7 +7,7 @@
 namespace grey::ctl {
 namespace {
 
-ListPage sample() {
+ListPage sample_page() {
   ListPage page;
   page.keys = {{"a b", {1, 2, 3}, "one"}, {std::string("\xff\n", 2), {1, 2, 4}, "two"}};
   return page;
@@ -15,7 +15,7 @@ ListPage sample() {
 
 std::string all_of(OutputFormat format, bool values, std::size_t limit = 100, char end = '\n') {
   ListPrinter printer(format, values, end);
-  std::string out = printer.page(sample(), limit);
+  std::string out = printer.page(sample_page(), limit);
   return out + printer.finish(std::nullopt, true).out;
 }
 
@@ -31,7 +31,7 @@ TEST(ListReport, PeopleSeeAKeyOnEachLineWithoutControlCharacters) {
 
 TEST(ListReport, PeopleAreToldHowManyAndWhereToGoOn) {
   ListPrinter printer(OutputFormat::table, false, '\n');
-  printer.page(sample(), 1);
+  printer.page(sample_page(), 1);
   EXPECT_EQ(printer.finish("a b", true).err, "1 key; there may be more: --after 'a b'\n");
 }
 
@@ -53,7 +53,7 @@ TEST(ListReport, JsonIsOneDocumentHoweverItEnds) {
     EXPECT_FALSE(document.contains("next"));
   }
   ListPrinter printer(OutputFormat::json, false, '\n');
-  std::string out = printer.page(sample(), 1);
+  std::string out = printer.page(sample_page(), 1);
   out += printer.finish("a b", false).out;
   const auto document = nlohmann::json::parse(out);
   EXPECT_EQ(document["complete"], false);
@@ -62,8 +62,8 @@ TEST(ListReport, JsonIsOneDocumentHoweverItEnds) {
 
 TEST(ListReport, PagesAreOneListing) {
   ListPrinter printer(OutputFormat::json, false, '\n');
-  std::string out = printer.page(sample(), 100);
-  out += printer.page(sample(), 1);
+  std::string out = printer.page(sample_page(), 100);
+  out += printer.page(sample_page(), 1);
   out += printer.finish(std::nullopt, true).out;
   EXPECT_EQ(nlohmann::json::parse(out)["keys"].size(), 3u);
 }

@@ -70,13 +70,13 @@ std::uint64_t moved(const RepairView& view) {
   return view.now.bytes_moved - std::min(view.first.bytes_moved, view.now.bytes_moved);
 }
 
-std::uint64_t bytes_per_s(const RepairView& view) {
+std::uint64_t moved_bytes_per_s(const RepairView& view) {
   const auto ms = static_cast<std::uint64_t>(view.elapsed.count());
   return ms == 0 ? 0 : moved(view) * 1000 / ms;
 }
 
 /// At the pace at which replicas have come into sync so far.
-std::optional<milliseconds> time_left(const RepairView& view) {
+std::optional<milliseconds> time_until_in_sync(const RepairView& view) {
   const std::size_t before = view.first.in_sync();
   const std::size_t now = view.now.in_sync();
   if (now <= before) return std::nullopt;
@@ -122,7 +122,7 @@ std::string table_of_ranges(const RepairState& state) {
   return table.to_string();
 }
 
-std::string text_of(const RepairView& view, bool with_ranges) {
+std::string repair_text(const RepairView& view, bool with_ranges) {
   const RepairState& now = view.now;
   std::string out = (with_ranges ? table_of_ranges(now) : table_of_nodes(now)) + "\n";
   for (const std::uint32_t node : now.silent) {
@@ -134,7 +134,7 @@ std::string text_of(const RepairView& view, bool with_ranges) {
   return out + "not in sync: " + progress_line(view) + "\n";
 }
 
-Json json_of(const ReplicaPair& pair) {
+Json pair_json(const ReplicaPair& pair) {
   return {{"range", token_text(pair.range)},
           {"nodes", {pair.node, pair.peer}},
           {"state", pair.state},
@@ -143,10 +143,10 @@ Json json_of(const ReplicaPair& pair) {
           {"keys_left", pair.keys_left}};
 }
 
-Json json_of(const RepairView& view) {
+Json repair_json(const RepairView& view) {
   const RepairState& now = view.now;
   const auto bytes_left = now.bytes_left();
-  const auto left = time_left(view);
+  const auto left = time_until_in_sync(view);
   return {{"schema", "grey/repair/1"},
           {"in_sync", now.done()},
           {"in_sync_s", static_cast<double>(now.in_sync_for().count()) / 1000},
@@ -158,7 +158,7 @@ Json json_of(const RepairView& view) {
           {"records_sent", now.records_sent},
           {"took_s", static_cast<double>(view.elapsed.count()) / 1000},
           {"bytes_moved_meanwhile", moved(view)},
-          {"bytes_per_s", bytes_per_s(view)},
+          {"bytes_per_s", moved_bytes_per_s(view)},
           {"left_s", left ? Json(static_cast<double>(left->count()) / 1000) : Json()},
           {"silent", now.silent}};
 }
@@ -212,26 +212,26 @@ std::string progress_line(const RepairView& view) {
   std::string out = std::to_string(now.in_sync()) + " of " + std::to_string(now.pairs.size()) +
                     " replicas compared are in sync, " + keys_text(now);
   if (view.elapsed > milliseconds(0)) {
-    out += ", " + tree_copy::show_bytes(bytes_per_s(view)) + "/s";
+    out += ", " + tree_copy::show_bytes(moved_bytes_per_s(view)) + "/s";
   }
-  if (const auto left = time_left(view)) out += ", left " + show_duration(*left);
+  if (const auto left = time_until_in_sync(view)) out += ", left " + show_duration(*left);
   return out;
 }
 
 std::string print_repair(const RepairView& view, OutputFormat format, bool with_ranges) {
   switch (format) {
     case OutputFormat::table:
-      return text_of(view, with_ranges);
+      return repair_text(view, with_ranges);
     case OutputFormat::raw:
       return view.now.done() ? "in sync\n" : "not in sync\n";
     case OutputFormat::json:
     case OutputFormat::ndjson:
       break;
   }
-  Json document = json_of(view);
+  Json document = repair_json(view);
   if (with_ranges) {
     document["ranges"] = Json::array();
-    for (const ReplicaPair& pair : view.now.pairs) document["ranges"].push_back(json_of(pair));
+    for (const ReplicaPair& pair : view.now.pairs) document["ranges"].push_back(pair_json(pair));
   }
   return dump(document, format);
 }

@@ -6,7 +6,7 @@ namespace grey::ctl {
 
 namespace {
 
-std::string place(const std::string& name, const YAML::Mark& mark) {
+std::string file_and_line(const std::string& name, const YAML::Mark& mark) {
   return mark.is_null() ? name : name + ":" + std::to_string(mark.line + 1);
 }
 
@@ -25,7 +25,8 @@ std::string known_keys() {
 }
 
 // A list of endpoints is written as the flag takes it.
-Result<std::string> text_of(const YAML::Node& value, bool may_be_list, const std::string& where) {
+Result<std::string> setting_value(const YAML::Node& value, bool may_be_list,
+                                  const std::string& where) {
   if (value.IsScalar()) return value.Scalar();
   if (!may_be_list || !value.IsSequence()) {
     return fail(ErrorCode::config_bad_value, where + ": expected a text");
@@ -43,10 +44,10 @@ Result<Layer> read_map(const YAML::Node& root, const std::string& name) {
   if (root.IsNull()) return layer;  // an empty file
   if (!root.IsMap()) {
     return fail(ErrorCode::config_bad_value,
-                place(name, root.Mark()) + ": expected 'key: value' lines");
+                file_and_line(name, root.Mark()) + ": expected 'key: value' lines");
   }
   for (const auto& entry : root) {
-    const std::string where = place(name, entry.first.Mark());
+    const std::string where = file_and_line(name, entry.first.Mark());
     const std::string key = entry.first.IsScalar() ? entry.first.Scalar() : "?";
     const SettingName* known = find_key(key);
     if (known == nullptr) {
@@ -56,7 +57,7 @@ Result<Layer> read_map(const YAML::Node& root, const std::string& name) {
                                                      .append("'; known are: ")
                                                      .append(known_keys()));
     }
-    auto text = text_of(entry.second, known->setting == Setting::endpoints, where);
+    auto text = setting_value(entry.second, known->setting == Setting::endpoints, where);
     if (!text) return std::unexpected(std::move(text.error()));
     layer[known->setting] = {*std::move(text), where};
   }
@@ -69,7 +70,7 @@ Result<Layer> settings_of_file(const std::string& text, const std::string& name)
   try {
     return read_map(YAML::Load(text), name);
   } catch (const YAML::Exception& error) {
-    return fail(ErrorCode::config_syntax, place(name, error.mark) + ": " + error.msg);
+    return fail(ErrorCode::config_syntax, file_and_line(name, error.mark) + ": " + error.msg);
   }
 }
 

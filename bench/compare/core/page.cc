@@ -101,7 +101,7 @@ std::string table(const std::vector<std::string>& head,
   return out + "</tbody></table></div>\n";
 }
 
-std::string systems_of(const Row& row, std::span<const Column> shown, const char* required) {
+std::string table_of_systems(const Row& row, std::span<const Column> shown, const char* required) {
   std::vector<std::string> head = {""};
   for (const Column& column : shown) {
     if (has(row, column.measure)) head.emplace_back(column.title);
@@ -124,9 +124,9 @@ std::string section(const Row& row) {
   for (const std::string& problem : row.problems) {
     out += "<p class=\"note\">" + escape_html(problem) + "</p>\n";
   }
-  out += systems_of(row, columns, nullptr) + "<br>\n";
+  out += table_of_systems(row, columns, nullptr) + "<br>\n";
   if (has(row, measure::node_us)) {
-    out += systems_of(row, stage_columns, measure::node_us) + "<br>\n";
+    out += table_of_systems(row, stage_columns, measure::node_us) + "<br>\n";
   }
   if (!has(row, measure::per_second)) return out;
   out += "<div class=\"charts\">\n" + ctl::draw(throughput_chart(row));

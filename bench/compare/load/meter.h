@@ -21,6 +21,13 @@
 
 namespace grey::compare {
 
+/// How often a generator asks its meter at least: one that has a ring of its own, one on a
+/// transport.
+inline constexpr Duration turn_max = std::chrono::milliseconds(10);
+inline constexpr Duration tick_interval = std::chrono::milliseconds(5);
+/// A system that says nothing for so long has failed.
+inline constexpr Duration answer_max = std::chrono::seconds(10);
+
 struct MeterOptions {
   Duration warm_up = std::chrono::milliseconds(500);
   Duration measured = std::chrono::seconds(2);

@@ -12,8 +12,6 @@ namespace grey::compare {
 
 namespace {
 
-constexpr Duration turn_max = std::chrono::milliseconds(10);
-constexpr Duration answer_max = std::chrono::seconds(10);
 // Nodes cut off who has connected and says nothing if there are too many.
 constexpr std::size_t handshakes_at_once = 32;
 

@@ -12,9 +12,6 @@ namespace grey::compare {
 
 namespace {
 
-constexpr Duration turn_max = std::chrono::milliseconds(10);
-constexpr Duration answer_max = std::chrono::seconds(10);
-
 struct Client : bench::BareConnection {
   Bytes rest;  // of an answer that is not whole
   std::deque<MonotonicTime> asked_at;

@@ -8,12 +8,6 @@
 
 namespace grey::compare {
 
-namespace {
-
-constexpr Duration tick_interval = std::chrono::milliseconds(5);
-
-}  // namespace
-
 CallLoad::CallLoad(const Shape& shape, Meter& meter)
     : shape_(shape),
       meter_(meter),

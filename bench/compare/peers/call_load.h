@@ -23,8 +23,6 @@ class CallLoad : private rpc::CallSink {
   Status run();
 
  protected:
-  static constexpr Duration answer_max = std::chrono::seconds(10);
-
   /// To be called before run().
   rpc::Channel& open(const transport::Endpoint& endpoint, const ClientId& client,
                      protocol::PeerRole role);

@@ -14,16 +14,16 @@ namespace grey::compare {
 
 namespace {
 
-namespace rpc = etcdserverpb;
+namespace etcd_api = etcdserverpb;
 
 struct Putting {
-  using Service = rpc::KV;
-  using Request = rpc::PutRequest;
-  using Response = rpc::PutResponse;
+  using Service = etcd_api::KV;
+  using Request = etcd_api::PutRequest;
+  using Response = etcd_api::PutResponse;
   KeyOrder keys;
   Bytes value;
 
-  auto start(rpc::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
+  auto start(etcd_api::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
              grpc::CompletionQueue* queue) {
     return stub.AsyncPut(context, request, queue);
   }
@@ -35,13 +35,13 @@ struct Putting {
 };
 
 struct Getting {
-  using Service = rpc::KV;
-  using Request = rpc::RangeRequest;
-  using Response = rpc::RangeResponse;
+  using Service = etcd_api::KV;
+  using Request = etcd_api::RangeRequest;
+  using Response = etcd_api::RangeResponse;
   KeyOrder keys;
   std::size_t value_bytes;
 
-  auto start(rpc::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
+  auto start(etcd_api::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
              grpc::CompletionQueue* queue) {
     return stub.AsyncRange(context, request, queue);
   }
@@ -60,7 +60,7 @@ struct Listing : Getting {
     request.set_range_end(folder);
   }
   const char* hear(std::size_t, const Response& response) {
-    const auto is_whole = [&](const rpc::KeyValue& found) {
+    const auto is_whole = [&](const etcd_api::KeyValue& found) {
       return found.value().size() == value_bytes;
     };
     const bool has_all = std::cmp_equal(response.kvs_size(), folder_keys);
@@ -69,28 +69,28 @@ struct Listing : Getting {
 };
 
 void swap_if_unchanged(const Bytes& key, std::int64_t revision, const Bytes& value,
-                       rpc::TxnRequest& request) {
+                       etcd_api::TxnRequest& request) {
   request.Clear();
-  rpc::Compare& compare = *request.add_compare();
-  compare.set_target(rpc::Compare::MOD);
+  etcd_api::Compare& compare = *request.add_compare();
+  compare.set_target(etcd_api::Compare::MOD);
   compare.set_key(key);
   compare.set_mod_revision(revision);
-  rpc::PutRequest& put = *request.add_success()->mutable_request_put();
+  etcd_api::PutRequest& put = *request.add_success()->mutable_request_put();
   put.set_key(key);
   put.set_value(value);
 }
 
 /// Replaces a value if its revision is still the one of our last write.
 struct Swapping {
-  using Service = rpc::KV;
-  using Request = rpc::TxnRequest;
-  using Response = rpc::TxnResponse;
+  using Service = etcd_api::KV;
+  using Request = etcd_api::TxnRequest;
+  using Response = etcd_api::TxnResponse;
   OwnKeys keys;
   Bytes value;
   std::vector<std::int64_t>& revisions;  // of each key; 0: it does not exist
   std::vector<std::uint64_t> under_way;  // key of each hand
 
-  auto start(rpc::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
+  auto start(etcd_api::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
              grpc::CompletionQueue* queue) {
     return stub.AsyncTxn(context, request, queue);
   }
@@ -109,13 +109,13 @@ struct Swapping {
 /// Reads the one key, and replaces it if nobody else has meanwhile. A transaction that finds it
 /// changed reads it anew, which saves the next try a call.
 struct Counting {
-  using Service = rpc::KV;
-  using Request = rpc::TxnRequest;
-  using Response = rpc::TxnResponse;
+  using Service = etcd_api::KV;
+  using Request = etcd_api::TxnRequest;
+  using Response = etcd_api::TxnResponse;
   Bytes value;
   std::vector<std::int64_t> revisions;  // that each hand has read; 0: none yet
 
-  auto start(rpc::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
+  auto start(etcd_api::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
              grpc::CompletionQueue* queue) {
     return stub.AsyncTxn(context, request, queue);
   }
@@ -123,7 +123,8 @@ struct Counting {
     const Bytes key = Bytes(key_name(0));
     request.Clear();
     if (revisions[hand] != 0) swap_if_unchanged(key, revisions[hand], value, request);
-    rpc::RequestOp& read = revisions[hand] != 0 ? *request.add_failure() : *request.add_success();
+    etcd_api::RequestOp& read =
+        revisions[hand] != 0 ? *request.add_failure() : *request.add_success();
     read.mutable_request_range()->set_key(key);
   }
   bool goes_on(std::size_t hand, const Response& response) {
@@ -208,11 +209,11 @@ class Etcd final : public System {
     for (int tries = 0; tries < 200; ++tries) {
       for (std::size_t i = 0; i < nodes; ++i) {
         const std::string target = "127.0.0.1:" + std::to_string(ports[i]);
-        const auto stub = rpc::Maintenance::NewStub(
+        const auto stub = etcd_api::Maintenance::NewStub(
             grpc::CreateChannel(target, grpc::InsecureChannelCredentials()));
         grpc::ClientContext context;
         context.set_deadline(std::chrono::system_clock::now() + std::chrono::seconds(1));
-        rpc::StatusResponse status;
+        etcd_api::StatusResponse status;
         if (!stub->Status(&context, {}, &status).ok()) continue;
         if (status.leader() != 0 && status.leader() == status.header().member_id()) {
           leader_ = target;

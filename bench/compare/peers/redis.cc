@@ -60,9 +60,9 @@ class Setting final : public Dialogue {
   const bool waits_;
 };
 
-class Getting final : public Dialogue {
+class RedisGetting final : public Dialogue {
  public:
-  explicit Getting(const Shape& shape) : keys_(shape), value_bytes_(shape.value_bytes) {}
+  explicit RedisGetting(const Shape& shape) : keys_(shape), value_bytes_(shape.value_bytes) {}
   void ask(Bytes& out) override {
     out += "*2\r\n$3\r\nGET\r\n";
     append_argument(out, key_name(keys_.next()));
@@ -100,7 +100,7 @@ class Redis final : public System {
 
   Status drive(const Shape& shape, Meter& meter) override {
     if (shape.operation == Operation::get) {
-      Getting getting(shape);
+      RedisGetting getting(shape);
       return run_stream_load({port_}, shape, getting, meter);
     }
     Setting setting(shape, durable_);

@@ -11,7 +11,6 @@ namespace grey::compare {
 namespace {
 
 constexpr Duration connect_max = std::chrono::seconds(10);
-constexpr Duration tick_interval = std::chrono::milliseconds(5);
 
 class TransportLoad {
  public:

@@ -9,39 +9,38 @@
 namespace grey::compare {
 namespace {
 
-constexpr std::uint64_t log_cookie = 1;
-using Client = BareServer::Client;
+constexpr std::uint64_t mesh_log_cookie = 1;
 
 class Member {
  public:
   Member(std::uint16_t port, const std::vector<std::uint16_t>& others, const std::string& log_file)
       : server_(port),
-        log_(server_.ring(), log_cookie, log_file),
+        log_(server_.ring(), mesh_log_cookie, log_file),
         others_(others.size()),
         random_(port) {
     for (std::size_t i = 0; i < others.size(); ++i) others_[i].port = others[i];
   }
 
   [[noreturn]] void run() {
-    server_.serve([this](Client& client, ByteView bytes) { hear(client, bytes); },
+    server_.serve([this](BareServer::Client& client, ByteView bytes) { hear(client, bytes); },
                   [this](std::uint64_t, int result) { log_.written(result); },
                   [this] { after_turn(); });
   }
 
  private:
-  struct Other : Client {
+  struct Other : BareServer::Client {
     std::uint16_t port = 0;
     std::uint64_t copies = 0, acknowledged = 0;
   };
   struct Waiting {
-    Client* client;
+    BareServer::Client* client;
     std::size_t answer_bytes;
     std::uint64_t end;  // of its record in the log
     const Other* other = nullptr;
     std::uint64_t copy = 0;  // its number there
   };
 
-  void hear(Client& client, ByteView bytes) {
+  void hear(BareServer::Client& client, ByteView bytes) {
     for (Other& other : others_) {
       if (&other != &client) continue;
       other.acknowledged += bytes.size();
@@ -52,7 +51,7 @@ class Member {
     client.rest.erase(0, for_each_request(client.rest, each));
   }
 
-  void take(Client& client, SkeletonHead head, ByteView record) {
+  void take(BareServer::Client& client, SkeletonHead head, ByteView record) {
     log_.append(record);
     appended_ += record.size();
     if (head.answer_bytes == 0) return waiting_.push_back({&client, 1, appended_});
@@ -84,7 +83,8 @@ class Member {
       answered_.push_back(waiting.client);
       return true;
     });
-    for (Client* client : answered_) server_.ring().send(*client);  // all that is for one, at once
+    for (BareServer::Client* client : answered_)
+      server_.ring().send(*client);  // all that is for one, at once
     answered_.clear();
   }
 
@@ -93,7 +93,7 @@ class Member {
   std::vector<Other> others_;
   Random random_;
   std::vector<Waiting> waiting_;
-  std::vector<Client*> answered_;
+  std::vector<BareServer::Client*> answered_;
   std::uint64_t appended_ = 0;
 };
 

@@ -12,7 +12,6 @@ namespace grey::compare {
 namespace {
 
 constexpr std::uint64_t log_cookie = 1;
-using Client = BareServer::Client;
 
 class Leader {
  public:
@@ -27,7 +26,7 @@ class Leader {
 
   [[noreturn]] void run() {
     server_.serve(
-        [this](Client& client, std::string_view bytes) {
+        [this](BareServer::Client& client, std::string_view bytes) {
           for (Follower& follower : followers_) {
             if (&follower == &client) return hear(follower, bytes);
           }
@@ -37,17 +36,17 @@ class Leader {
   }
 
  private:
-  struct Follower : Client {
+  struct Follower : BareServer::Client {
     std::uint64_t durable = 0;
   };
   struct Waiting {
-    Client* client;
+    BareServer::Client* client;
     std::size_t answer_bytes;
     std::uint64_t end;  // of its records in the log
   };
 
   // Whole requests only go to the log.
-  void take(Client& client, std::string_view bytes) {
+  void take(BareServer::Client& client, std::string_view bytes) {
     const bool continued = !client.rest.empty();
     if (continued) client.rest += bytes;
     const std::string_view all = continued ? std::string_view(client.rest) : bytes;
@@ -80,7 +79,7 @@ class Leader {
                                             followers_[1].durable};
     std::sort(durable.begin(), durable.end());
     for (; !waiting_.empty() && waiting_.front().end <= durable[1]; waiting_.pop_front()) {
-      Client& client = *waiting_.front().client;
+      BareServer::Client& client = *waiting_.front().client;
       client.next.append(waiting_.front().answer_bytes, 'a');
       server_.ring().send(client);
     }
@@ -104,10 +103,10 @@ void follow_skeleton(std::uint16_t port, const std::string& log_file,
                      const GroupLog::Reader& reader) {
   BareServer server(port);
   GroupLog log(server.ring(), log_cookie, log_file, reader);
-  Client* leader = nullptr;
+  BareServer::Client* leader = nullptr;
   std::uint64_t told = 0;
   server.serve(
-      [&](Client& client, std::string_view bytes) {
+      [&](BareServer::Client& client, std::string_view bytes) {
         leader = &client;
         log.append(bytes);
       },

@@ -16,6 +16,8 @@
 
 namespace grey::cluster {
 
+inline constexpr NodeId outsider = 11;  // holds no replica
+
 class ScriptedCluster {
  public:
   static constexpr RangeToken range_token = 42;

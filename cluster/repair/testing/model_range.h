@@ -10,6 +10,8 @@
 
 namespace grey::cluster::testing {
 
+inline constexpr Token highest = ~Token{0};
+
 inline Digest digest_of(Random& random) { return {random.next() | 1, random.next()}; }
 
 struct ModelRange {

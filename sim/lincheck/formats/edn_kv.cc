@@ -13,7 +13,7 @@ namespace {
 using edn::Value;
 
 /// The text of a member that is no list. Only :value may be missing.
-Result<Bytes> text_of(const Value& map, ByteView name) {
+Result<Bytes> text_field(const Value& map, ByteView name) {
   const Value* const value = map.find(name);
   if (value == nullptr && name == ":value") return Bytes();
   if (value == nullptr) return fail(ErrorCode::usage, "no " + Bytes(name));
@@ -44,7 +44,7 @@ Status take_event(EventLog& log, const Value& map) {
   Bytes members[4];
   constexpr ByteView names[] = {":type", ":f", ":key", ":value"};
   for (std::size_t i = 0; i < std::size(names); ++i) {
-    auto member = text_of(map, names[i]);
+    auto member = text_field(map, names[i]);
     if (!member) return std::unexpected(member.error());
     members[i] = std::move(*member);
   }
