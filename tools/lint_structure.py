@@ -13,7 +13,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-from structure import modules, rules, source  # noqa: E402
+from structure import batches, modules, rules, source  # noqa: E402
 
 SKIPPED = {".git", "build", ".cache", "__pycache__"}
 CODE_ENDINGS = (".cc", ".h")
@@ -63,18 +63,20 @@ class Lint:
 
     def run(self):
         self.check_modules()
-        sizes = []
+        sizes, codes = [], {}
         for name in self.files:
             if name.endswith(rules.TEXT_ENDINGS):
                 self.check_text(name)
             if name.endswith(CODE_ENDINGS):
                 sizes.append(self.check_size(name))
-                code = source.strip(self.read(name))
+                code = codes[name] = source.strip(self.read(name))
                 self.check_includes(name, code)
                 self.check_rules(name, code)
                 self.check_globals(name, code)
                 if name.endswith(".h"):
                     self.check_header(name)
+        for fault in batches.clashes(self.map, codes):
+            self.fault(*fault)
         self.report(sizes)
         return 1 if self.faults else 0
 

@@ -6,6 +6,7 @@ import io
 import pathlib
 import sys
 import tempfile
+import textwrap
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
@@ -179,6 +180,21 @@ class StructureTest(unittest.TestCase):
         self.expect({"base/README.md": "first\nFIXME later"}, "base/README.md:2: unfinished mark")
         self.expect({"base/README.md": "see /home/me/notes"}, "a path of one machine")
 
+    def test_private_names_of_neighbours(self):
+        private = "namespace {\nint size_of(int) { return 1; }\n}\n"
+        self.expect({"protocol/a.cc": private, "protocol/b.cc": private},
+                    "protocol/b.cc:2: size_of means something else in protocol/a.cc")
+        # It would hide what the neighbour has from a header, also from one that it does not name.
+        self.expect({"base/error.h": HEADER + "int size_of(long);\n", "protocol/b.cc": private,
+                     "protocol/a.cc": '#include "protocol/wire.h"\nvoid f() { size_of(1); }\n'},
+                    "protocol/b.cc:2: size_of means something else in protocol/a.cc")
+        # Never together: other folders, a library and its tests, two programs.
+        status, output = lint({name: private for name in (
+            "protocol/a.cc", "protocol/a_test.cc", "base/a.cc", "apps/greyd.cc", "apps/other.cc")} | {
+            "apps/CMakeLists.txt": "grey_program(greyd SOURCES greyd.cc)\n"
+                                   "grey_program(other SOURCES other.cc)"})
+        self.assertEqual(status, 0, output)
+
 
 class SourceTest(unittest.TestCase):
     def test_strip_keeps_lines_and_includes(self):
@@ -189,6 +205,32 @@ class SourceTest(unittest.TestCase):
             self.assertNotIn(gone, code.split("\n", 1)[1])
         self.assertIn("d", code)
         self.assertIn("1'000'000", source.strip("int x = 1'000'000;"))
+
+    def test_private_names(self):
+        code = textwrap.dedent("""
+            int before();
+            namespace {
+            namespace asio = boost::asio;
+            using namespace std::chrono_literals;
+            using Alias = std::vector<int>;
+            constexpr Limits limits;
+            const std::array<int, 2> pair{1, 2};
+            enum class Kind { one };
+            template <typename T>
+            [[nodiscard]] std::pair<T, T> twice(T value) {
+              int local = 0;
+            }
+            class Fixture : public Base {
+              void member();
+            };
+            void Fixture::member() {}
+            bool operator==(A a, A b) { return true; }
+            TEST(Suite, Name) {}
+            }  // namespace
+            int after();
+            """)
+        self.assertEqual(list(source.private_names(code)),
+                         ["Alias", "limits", "pair", "Kind", "twice", "Fixture"])
 
     def test_mutable_globals(self):
         def names(code):

@@ -28,6 +28,8 @@ class Target:
 
     @property
     def sources(self):
+        if self.kind == "grey_fuzz_target":
+            return [f"{self.name}.cc"]
         return self.arguments.get("SOURCES", [])
 
     @property
@@ -96,15 +98,22 @@ class ModuleMap:
             todo += self.modules[name].deps
         return seen
 
-    def allowed_for(self, path):
-        """(names of modules that the file may include from, True if declared directly only)."""
+    def nearest(self, path):
+        """The targets of the closest folder around `path` that has any."""
         folder = path.rpartition("/")[0]
         while folder and folder not in self.targets_of_folder:
             folder = folder.rpartition("/")[0]
-        targets = self.targets_of_folder.get(folder, [])
-        relative = path[len(folder) + 1:]
+        return self.targets_of_folder.get(folder, [])
+
+    def listing(self, path):
+        """Those of them that name the file in SOURCES."""
+        return [t for t in self.nearest(path) if path[len(t.folder) + 1:] in t.sources]
+
+    def allowed_for(self, path):
+        """(names of modules that the file may include from, True if declared directly only)."""
+        targets = self.nearest(path)
         own = {t.name for t in targets if t.kind == "grey_module"}
-        listed = [t for t in targets if relative in t.sources]
+        listed = self.listing(path)
         if rules.is_test_code(path):
             using = listed or targets
             deps = [d for t in using for d in t.deps + t.test_deps]

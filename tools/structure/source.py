@@ -1,6 +1,7 @@
 """Just enough reading of C++ for the rules: comments and strings out, scopes told apart."""
 
 import re
+import sys
 
 TOKEN = re.compile(
     r'//[^\n]*|/\*.*?\*/|R"([^()\s\\]{0,16})\(.*?\)\1"|"(?:\\.|[^"\\\n])*"'
@@ -111,6 +112,35 @@ def mutable_globals(code):
             start = i + 1
         i += 1
     return found
+
+
+ANONYMOUS = re.compile(r"^namespace \{$", re.MULTILINE)
+DECLARATION = re.compile(
+    r"^(?!TEST|TYPED_TEST|RC_|INSTANTIATE_|BENCHMARK|template|static_assert|(?:using )?namespace)"
+    r"(?:(?:struct|class|union|enum class|enum|using) (\w+)\b(?!::)"
+    r"|(?:[\w\[][^\n=({]*?[ &*>])??(?!operator\b)(\w+)(?:\(| =|\{|;|\[))", re.MULTILINE)
+
+
+def declared_names(code, begin=0, end=sys.maxsize):
+    """{name: first line} of what is declared outside classes and functions. A heuristic: it reads
+    code as clang-format leaves it, where only such declarations begin in the first column."""
+    found = {}
+    for match in DECLARATION.finditer(code, begin, end):
+        found.setdefault(match.group(1) or match.group(2), code.count("\n", 0, match.start()) + 1)
+    return found
+
+
+def private_names(code):
+    """Those of them that stand in anonymous namespaces."""
+    found = {}
+    for opening in ANONYMOUS.finditer(code):
+        found = declared_names(code, opening.end(), _matching_brace(code, opening.end() - 1)) | found
+    return found
+
+
+def called_names(code):
+    """What is called without an object or a namespace before it."""
+    return set(re.findall(r"(?<![\w.:])(?<!->)(\w+)[(<]", code))
 
 
 def _matching_brace(code, i):
