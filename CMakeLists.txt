@@ -9,11 +9,14 @@ list(PREPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/cmake")
 
 include(GreyOptions)
 include(GreyDependencies)
+include(GreyUnits)
 include(GreyModule)
 
 enable_testing()
 
-# Bottom to top: a module may only depend on modules named above it.
+# Bottom to top: a module may only depend on modules named above it. The speed of the first ones is
+# Grey's, and must not depend on which files happen to share a batch.
+set(GREY_MEASURED_MODULES ON)
 add_subdirectory(base)
 add_subdirectory(metrics)
 add_subdirectory(flowcontrol)
@@ -24,6 +27,7 @@ add_subdirectory(rpc)
 add_subdirectory(storage)
 add_subdirectory(cluster)
 add_subdirectory(client)
+set(GREY_MEASURED_MODULES OFF)
 add_subdirectory(sim)
 add_subdirectory(apps)
 add_subdirectory(tests)

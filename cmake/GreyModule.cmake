@@ -14,6 +14,9 @@ function(grey_module name)
   list(TRANSFORM M_TEST_DEPS PREPEND grey_)
 
   if(sources)
+    if(GREY_SANITIZE OR NOT GREY_MEASURED_MODULES)
+      grey_batch(grey_${name} sources)
+    endif()
     add_library(grey_${name} STATIC ${sources})
     target_link_libraries(grey_${name} PUBLIC grey_options ${M_DEPS} ${M_LIBS})
     grey_use_pch(grey_${name})
@@ -29,29 +32,6 @@ function(grey_module name)
     grey_test(${name}_test SOURCES ${tests} DEPS ${name} LIBS ${M_TEST_DEPS} ${M_TEST_LIBS}
       ${threads})
   endif()
-endfunction()
-
-# grey_hot_path(<module> <source>...)
-#
-# The files of a module that every message passes are compiled as one, with much inlining: small
-# files and functions are for readers, and should cost nothing. That gains what link-time
-# optimisation does, which takes a minute for each program. Their private names must differ.
-function(grey_hot_path name)
-  if(GREY_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    return()  # where each file shows that it compiles by itself
-  endif()
-  set(unit ${CMAKE_CURRENT_BINARY_DIR}/hot_path.cc)
-  file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-  list(TRANSFORM ARGN REPLACE ".+" "#include \"${folder}/\\0\"\n" OUTPUT_VARIABLE lines)
-  list(JOIN lines "" text)
-  file(CONFIGURE OUTPUT ${unit} CONTENT "${text}")
-  list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE joined)
-  get_target_property(sources grey_${name} SOURCES)
-  list(REMOVE_ITEM sources ${joined})
-  set_property(TARGET grey_${name} PROPERTY SOURCES ${unit} ${sources})
-  # A precompiled header would bring its own limits, without a word.
-  set_source_files_properties(${unit} PROPERTIES SKIP_PRECOMPILE_HEADERS ON
-    COMPILE_OPTIONS "-finline-limit=600;--param=inline-unit-growth=200")
 endfunction()
 
 # ctest counts in halves of a processor here: the property of a test that keeps one busy. Those that
@@ -72,6 +52,7 @@ function(grey_test target)
   if(NOT T_TIMEOUT)
     set(T_TIMEOUT 120)
   endif()
+  grey_batch(${target} T_SOURCES)
   add_executable(${target} ${T_SOURCES})
   target_link_libraries(${target} PRIVATE grey_options ${T_DEPS} ${T_LIBS}
     GTest::gtest GTest::gmock GTest::gtest_main)
@@ -94,6 +75,7 @@ endfunction()
 function(grey_program target)
   cmake_parse_arguments(P "" "" "SOURCES;DEPS;COMPILED_IN;LIBS" ${ARGN})
   list(TRANSFORM P_DEPS PREPEND grey_)
+  grey_batch(${target} P_SOURCES)
   add_executable(${target} ${P_SOURCES})
   target_link_libraries(${target} PRIVATE grey_options ${P_DEPS} ${P_LIBS})
   grey_use_pch(${target})
