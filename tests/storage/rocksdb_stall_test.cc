@@ -17,13 +17,14 @@ namespace {
 using testing::IsEmpty;
 using testing::IsSupersetOf;
 
-// "sync .sst", "write MANIFEST"
+// "sync .sst", "write .journal-part", "write MANIFEST"
 std::string kind_of(const std::string& call, const std::filesystem::path& path) {
-  const std::string name = path.has_extension() ? path.extension() : path.filename();
+  if (path.has_extension()) return call + " " + path.extension().string();
+  const std::string name = path.filename();
   return call + " " + name.substr(0, name.find('-'));
 }
 
-class RocksDbStalls : public RocksDbFixture {
+class RocksDbStalls : public RocksDbWriters {
  protected:
   RocksDbStalls() {
     options_.memtable_bytes_max = 256u << 10;
@@ -84,7 +85,7 @@ class RocksDbStalls : public RocksDbFixture {
   std::mutex mutex_;
 };
 
-TEST_F(RocksDbStalls, TheLoopWaitsForNoFlushMergeOrRead) {
+TEST_P(RocksDbStalls, TheLoopWaitsForNoFlushMergeOrRead) {
   with_stalls([&] {
     for (int round = 0; round < 2; ++round) {
       for (int number = 1000; number < 2000; ++number) {
@@ -94,21 +95,23 @@ TEST_F(RocksDbStalls, TheLoopWaitsForNoFlushMergeOrRead) {
     for (int number = 1000; number < 2000; number += 10) EXPECT_TRUE(holds(number));
   });
   EXPECT_THAT(in_the_way_, IsEmpty());
-  EXPECT_THAT(passed_, IsSupersetOf({"sync .journal", "create .sst", "write .sst", "sync .sst",
-                                     "read .sst", "write MANIFEST", "sync MANIFEST", "sync db"}));
+  EXPECT_THAT(passed_, IsSupersetOf({"write .journal", "sync .journal", "create .sst", "write .sst",
+                                     "sync .sst", "read .sst", "write MANIFEST", "sync MANIFEST",
+                                     "sync db"}));
 }
 
 // RocksDB has something to say then, and says it with its lock held.
-TEST_F(RocksDbStalls, TheLoopWaitsForNobodyWhenWritesAreHeldBack) {
+TEST_P(RocksDbStalls, TheLoopWaitsForNobodyWhenWritesAreHeldBack) {
   holds_tables_ = true;
   with_stalls([&] {
     for (int number = 1000; number < 1400; ++number) EXPECT_EQ(commit(number, 3000), ErrorCode::ok);
   });
   EXPECT_FALSE(holds_tables_);
   EXPECT_THAT(in_the_way_, IsEmpty());
+  EXPECT_THAT(passed_, IsSupersetOf({"create .sst", "sync .sst"}));
 }
 
-TEST_F(RocksDbStalls, TheLoopWaitsForNoLargeValueAndNoScrub) {
+TEST_P(RocksDbStalls, TheLoopWaitsForNoLargeValueAndNoScrub) {
   options_.scrub = {.interval = std::chrono::milliseconds(1),
                     .first_after = Duration(0),
                     .bytes_per_second_min = 1ull << 40};
@@ -131,10 +134,10 @@ TEST_F(RocksDbStalls, TheLoopWaitsForNoLargeValueAndNoScrub) {
     while (engine_->counters().scrub_passes < passes + 2) executor_.run_posted();
   });
   EXPECT_THAT(in_the_way_, IsEmpty());
-  EXPECT_THAT(passed_, IsSupersetOf({"sync .value", "read MANIFEST"}));
+  EXPECT_THAT(passed_, IsSupersetOf({"sync .value-part", "read MANIFEST"}));
 }
 
-TEST_F(RocksDbStalls, TheLoopWaitsForNobodyWhenTheDeviceIsFullAndHasRoomAgain) {
+TEST_P(RocksDbStalls, TheLoopWaitsForNobodyWhenTheDeviceIsFullAndHasRoomAgain) {
   with_stalls([&] {
     disk_->set({".sst", rocksdb::IOStatus::NoSpace("No space left on device")});
     ErrorCode code = ErrorCode::ok;
@@ -146,7 +149,10 @@ TEST_F(RocksDbStalls, TheLoopWaitsForNobodyWhenTheDeviceIsFullAndHasRoomAgain) {
     EXPECT_EQ(commit(1), ErrorCode::ok);
   });
   EXPECT_THAT(in_the_way_, IsEmpty());
+  EXPECT_THAT(passed_, IsSupersetOf({"create .sst", "sync .sst", "sync MANIFEST"}));
 }
+
+INSTANTIATE_TEST_SUITE_P(Writer, RocksDbStalls, ::testing::Bool(), writer_name);
 
 }  // namespace
 }  // namespace grey::storage

@@ -1,5 +1,6 @@
-// A file system for tests of the engine that calls a function before everything that may have to
-// wait for the device, on the caller's thread. The call stalls for as long as that takes.
+// A file system for tests of the engine that calls a function before what may have to wait for the
+// device, on the caller's thread. The call stalls for as long as that takes. Not before it tells a
+// file's size or lists a directory: RocksDB asks for these with its lock held (ADR 0036).
 //
 // Thread-safe if the function is.
 #pragma once
@@ -30,6 +31,15 @@ class StallingFileSystem final : public rocksdb::FileSystemWrapper {
                            Context* context) override {
     stall_("create", path);
     auto status = target()->NewWritableFile(path, options, file, context);
+    if (status.ok()) *file = std::make_unique<Written>(std::move(*file), path, stall_);
+    return status;
+  }
+  IOStatus ReuseWritableFile(const std::string& path, const std::string& old_path,
+                             const rocksdb::FileOptions& options,
+                             std::unique_ptr<rocksdb::FSWritableFile>* file,
+                             Context* context) override {
+    stall_("open", path);
+    auto status = target()->ReuseWritableFile(path, old_path, options, file, context);
     if (status.ok()) *file = std::make_unique<Written>(std::move(*file), path, stall_);
     return status;
   }
@@ -74,6 +84,15 @@ class StallingFileSystem final : public rocksdb::FileSystemWrapper {
     IOStatus Append(const rocksdb::Slice& data, const IOOptions& options,
                     const rocksdb::DataVerificationInfo&, Context* context) override {
       return Append(data, options, context);
+    }
+    IOStatus PositionedAppend(const rocksdb::Slice& data, std::uint64_t offset,
+                              const IOOptions& options, Context* context) override {
+      stall_("write", path_);
+      return target()->PositionedAppend(data, offset, options, context);
+    }
+    IOStatus Close(const IOOptions& options, Context* context) override {
+      stall_("close", path_);  // gives back the blocks that were reserved
+      return target()->Close(options, context);
     }
     IOStatus Sync(const IOOptions& options, Context* context) override {
       stall_("sync", path_);
