@@ -37,7 +37,7 @@ help:
 	@echo '  make demo          a three-node cluster, a real import, a node killed; checks every byte'
 	@echo '  make test          install what is missing, build, run all tests'
 	@echo
-	@echo '  make build         only build (build/$(PRESET)); PRESET=dev is the fastest to compile'
+	@echo '  make build         only build (build/$(PRESET)); PRESET=dev compiles a change fastest'
 	@echo '  make install       programs and client library (PREFIX=$(PREFIX), DESTDIR); uninstall'
 	@echo '  make docs          the reference of the client library (build/docs/html)'
 	@echo '  make asan tsan     the tests under AddressSanitizer+UBSan, under ThreadSanitizer'
