@@ -85,7 +85,7 @@ class GreyCluster final : public System {
   Status run_in() {
     // By compare-and-swap, which keeps versions_ right for a load of those.
     const Shape shape{
-        .operation = Operation::cas, .connections = 4, .value_bytes = 3000, .keys = 100};
+        .operation = Operation::cas, .connections = 50, .value_bytes = 3000, .keys = 100};
     Meter meter({.operations = 10'000 * form_.nodes});
     return drive_store(topology_, shape, versions_, meter);
   }
