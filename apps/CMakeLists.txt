@@ -1,5 +1,6 @@
 add_subdirectory(secrets)
 add_subdirectory(progress_line)
+add_subdirectory(html)
 add_subdirectory(logging)
 add_subdirectory(admin)
 add_subdirectory(dev_cluster)

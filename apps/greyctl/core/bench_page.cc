@@ -3,9 +3,9 @@
 #include <cstdio>
 
 #include "apps/greyctl/core/bench_report.h"
-#include "apps/greyctl/core/chart.h"
-#include "apps/greyctl/core/page.h"
 #include "apps/greyctl/core/text.h"
+#include "apps/html/chart.h"
+#include "apps/html/page.h"
 #include "apps/tree_copy/report.h"
 #include "base/seconds.h"
 
@@ -21,14 +21,14 @@ using tree_copy::show;
 std::string tiles(const BenchReport& report) {
   const Results& results = report.results;
   std::string out = "<div class=\"tiles\" id=\"summary\">\n";
-  out += tile(show_rounded(results.per_second()), "operations a second");
-  if (report.is_open_loop()) out += tile(show_rounded(report.rate), "offered a second");
-  out += tile(show(results.latency.percentile(50)), "p50");
-  out += tile(show(results.latency.percentile(99)), "p99");
-  out += tile(show(results.latency.percentile(99.9)), "p99.9");
-  out += tile(show(results.latency.longest()), "slowest");
-  out += tile(std::to_string(results.failed()), "failed", results.failed() > 0);
-  out += tile(std::to_string(results.unknown()), "unknown outcomes", results.unknown() > 0);
+  out += html::tile(show_rounded(results.per_second()), "operations a second");
+  if (report.is_open_loop()) out += html::tile(show_rounded(report.rate), "offered a second");
+  out += html::tile(show(results.latency.percentile(50)), "p50");
+  out += html::tile(show(results.latency.percentile(99)), "p99");
+  out += html::tile(show(results.latency.percentile(99.9)), "p99.9");
+  out += html::tile(show(results.latency.longest()), "slowest");
+  out += html::tile(std::to_string(results.failed()), "failed", results.failed() > 0);
+  out += html::tile(std::to_string(results.unknown()), "unknown outcomes", results.unknown() > 0);
   return out + "</div>\n";
 }
 
@@ -58,15 +58,15 @@ std::string latency_table(const Results& results) {
   std::vector<std::string> head = {"", "succeeded", "failed", "fastest", "mean"};
   for (const auto& [unused, name] : told_percentiles) head.emplace_back(name);
   head.emplace_back("slowest");
-  std::string out = "<div class=\"scroll\"><table id=\"percentiles\"><thead>" + cells("th", head) +
-                    "</thead><tbody>\n";
+  std::string out = "<div class=\"scroll\"><table id=\"percentiles\"><thead>" +
+                    html::cells("th", head) + "</thead><tbody>\n";
   const auto kinds = kinds_of(results);
   for (const std::size_t kind : kinds) {
     const load::KindResults& of = results.by_kind[kind];
-    out += cells("td", latency_row(kind_name(kind), of.failed, of.latency));
+    out += html::cells("td", latency_row(kind_name(kind), of.failed, of.latency));
   }
   if (kinds.size() != 1) {
-    out += cells("td", latency_row("all", results.failed(), results.latency));
+    out += html::cells("td", latency_row("all", results.failed(), results.latency));
   }
   return out + "</tbody></table></div>\n";
 }
@@ -75,16 +75,16 @@ std::string error_table(const Results& results) {
   if (results.errors.empty()) return "<p id=\"errors\" class=\"soft\">None.</p>\n";
   std::string out = "<div class=\"scroll\"><table id=\"errors\" class=\"pairs\"><tbody>\n";
   for (const auto& [code, count] : results.errors) {
-    out += cells("td", {std::string(error_name(code)),
-                        std::to_string(count) + ": " + std::string(error_text(code))});
+    out += html::cells("td", {std::string(error_name(code)),
+                              std::to_string(count) + ": " + std::string(error_text(code))});
   }
   return out + "</tbody></table></div>\n";
 }
 
-Axis time_axis(const Results& results) {
-  Axis axis = linear_axis(in_seconds(results.measured), "");
+html::Axis time_axis(const Results& results) {
+  html::Axis axis = html::linear_axis(in_seconds(results.measured), "");
   axis.high = std::max(in_seconds(results.measured), 1e-9);
-  std::erase_if(axis.ticks, [&](const Tick& tick) { return tick.at > axis.high * 1.0001; });
+  std::erase_if(axis.ticks, [&](const html::Tick& tick) { return tick.at > axis.high * 1.0001; });
   return axis;
 }
 
@@ -103,16 +103,16 @@ double length_of(const Results& results, std::size_t i) {
                   std::min(in_seconds(results.interval), in_seconds(results.measured) - from));
 }
 
-Chart throughput_chart(const BenchReport& report) {
+html::Chart throughput_chart(const BenchReport& report) {
   const Results& results = report.results;
-  Chart chart{.id = "throughput",
-              .title = "Throughput over time, operations a second",
-              .x_name = "seconds",
-              .x = time_axis(results),
-              .y = {},
-              .at = middles(results)};
-  Line ok{.name = "succeeded", .colour = "c1", .values = {}, .filled = true};
-  Line failed{.name = "failed", .colour = "cbad", .values = {}, .filled = true};
+  html::Chart chart{.id = "throughput",
+                    .title = "Throughput over time, operations a second",
+                    .x_name = "seconds",
+                    .x = time_axis(results),
+                    .y = {},
+                    .at = middles(results)};
+  html::Line ok{.name = "succeeded", .colour = "c1", .values = {}, .filled = true};
+  html::Line failed{.name = "failed", .colour = "cbad", .values = {}, .filled = true};
   double most = report.rate;
   for (std::size_t i = 0; i < results.intervals.size(); ++i) {
     const Interval& interval = results.intervals[i];
@@ -122,7 +122,7 @@ Chart throughput_chart(const BenchReport& report) {
     chart.tips.push_back(show_rounded(chart.at[i]) + " s: " + show_rounded(*ok.values.back()) +
                          " a second succeeded, " + show_rounded(*failed.values.back()) + " failed");
   }
-  chart.y = linear_axis(most, "");
+  chart.y = html::linear_axis(most, "");
   if (report.is_open_loop()) {
     chart.lines.push_back(
         {.name = "offered",
@@ -134,21 +134,21 @@ Chart throughput_chart(const BenchReport& report) {
   return chart;
 }
 
-Axis latency_axis(const Results& results) {
-  return duration_axis(in_seconds(results.latency.percentile(1)),
-                       in_seconds(results.latency.longest()));
+html::Axis latency_axis(const Results& results) {
+  return html::duration_axis(in_seconds(results.latency.percentile(1)),
+                             in_seconds(results.latency.longest()));
 }
 
-Chart latency_chart(const Results& results) {
-  Chart chart{.id = "latency",
-              .title = "Latency over time, by when operations were due",
-              .x_name = "seconds",
-              .x = time_axis(results),
-              .y = latency_axis(results),
-              .at = middles(results)};
-  Line p50{.name = "p50", .colour = "c1", .values = {}};
-  Line p99{.name = "p99", .colour = "c2", .values = {}};
-  Line slowest{.name = "slowest", .colour = "cbad", .values = {}};
+html::Chart latency_chart(const Results& results) {
+  html::Chart chart{.id = "latency",
+                    .title = "Latency over time, by when operations were due",
+                    .x_name = "seconds",
+                    .x = time_axis(results),
+                    .y = latency_axis(results),
+                    .at = middles(results)};
+  html::Line p50{.name = "p50", .colour = "c1", .values = {}};
+  html::Line p99{.name = "p99", .colour = "c2", .values = {}};
+  html::Line slowest{.name = "slowest", .colour = "cbad", .values = {}};
   for (std::size_t i = 0; i < results.intervals.size(); ++i) {
     const Histogram& latency = results.intervals[i].latency;
     const auto value = [&](Duration of) {
@@ -166,15 +166,15 @@ Chart latency_chart(const Results& results) {
 }
 
 /// Latency by percentile, with as much room for each further nine as for the one before.
-Chart distribution_chart(const Results& results) {
+html::Chart distribution_chart(const Results& results) {
   const double nines = std::clamp(
       std::ceil(std::log10(std::max<double>(10, static_cast<double>(results.latency.count())))),
       1.0, 6.0);
-  Chart chart{.id = "distribution",
-              .title = "Latency distribution: the part of all operations that were faster",
-              .x_name = "percentile",
-              .x = {.low = 0, .high = nines},
-              .y = latency_axis(results)};
+  html::Chart chart{.id = "distribution",
+                    .title = "Latency distribution: the part of all operations that were faster",
+                    .x_name = "percentile",
+                    .x = {.low = 0, .high = nines},
+                    .y = latency_axis(results)};
   chart.x.ticks = {{0, "0 %"}, {std::log10(2), "50 %"}};
   constexpr const char* names[] = {"90 %", "99 %", "99.9 %", "99.99 %", "99.999 %", "99.9999 %"};
   for (int i = 1; i <= static_cast<int>(nines); ++i) {
@@ -185,7 +185,7 @@ Chart distribution_chart(const Results& results) {
   const auto percent_at = [](double at) { return 100 * (1 - std::pow(10, -at)); };
   const auto add = [&](const std::string& name, const std::string& colour, const Histogram& of) {
     if (of.count() == 0) return;
-    Line line{.name = name, .colour = colour, .values = {}};
+    html::Line line{.name = name, .colour = colour, .values = {}};
     for (const double at : chart.at)
       line.values.emplace_back(in_seconds(of.percentile(percent_at(at))));
     chart.lines.push_back(std::move(line));
@@ -226,21 +226,21 @@ std::vector<std::pair<std::string, std::string>> settings_of(const BenchReport& 
 
 std::string bench_page(const BenchReport& report) {
   const Results& results = report.results;
-  std::string out = page_head("Grey: " + report.workload);
-  out += "<h1>" + escape_html(report.workload) + "</h1>\n<p class=\"soft\">" +
-         escape_html(report.about + ". " + report.started) + "</p>\n";
+  std::string out = html::page_head("Grey: " + report.workload);
+  out += "<h1>" + html::escape_html(report.workload) + "</h1>\n<p class=\"soft\">" +
+         html::escape_html(report.about + ". " + report.started) + "</p>\n";
   out += tiles(report);
   for (const std::string& warning : warnings_of(report)) {
-    out += "<p class=\"note\">" + escape_html(warning) + ".</p>\n";
+    out += "<p class=\"note\">" + html::escape_html(warning) + ".</p>\n";
   }
   out += "<h2>Latency</h2>\n" + latency_table(results);
-  out += "<h2>Over time</h2>\n<div class=\"charts\">\n" + draw(throughput_chart(report));
+  out += "<h2>Over time</h2>\n<div class=\"charts\">\n" + html::draw(throughput_chart(report));
   if (results.latency.count() > 0) {
-    out += draw(latency_chart(results)) + draw(distribution_chart(results));
+    out += html::draw(latency_chart(results)) + html::draw(distribution_chart(results));
   }
   out += "</div>\n<h2>Errors</h2>\n" + error_table(results);
-  out += "<h2>Configuration</h2>\n" + pairs("configuration", settings_of(report));
-  out += "<h2>Environment</h2>\n" + pairs("environment", report.environment);
+  out += "<h2>Configuration</h2>\n" + html::pairs("configuration", settings_of(report));
+  out += "<h2>Environment</h2>\n" + html::pairs("environment", report.environment);
   return out + "</body>\n</html>\n";
 }
 

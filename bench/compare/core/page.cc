@@ -2,18 +2,18 @@
 #include <cmath>
 #include <span>
 
-#include "apps/greyctl/core/chart.h"
-#include "apps/greyctl/core/page.h"
+#include "apps/html/chart.h"
+#include "apps/html/page.h"
 #include "bench/compare/core/wording.h"
 
 namespace grey::compare {
 
 namespace {
 
-using ctl::cells;
-using ctl::Chart;
-using ctl::escape_html;
-using ctl::Line;
+using html::cells;
+using html::Chart;
+using html::escape_html;
+using html::Line;
 
 std::string colour(std::size_t i) { return "c" + std::to_string(i % 5 + 1); }
 
@@ -44,7 +44,7 @@ Chart throughput_chart(const Row& row) {
     chart.at.push_back(static_cast<double>(i));
     chart.x.ticks.push_back({static_cast<double>(i), std::to_string(i)});
   }
-  chart.y = ctl::linear_axis(most, "");
+  chart.y = html::linear_axis(most, "");
   return chart;
 }
 
@@ -83,7 +83,7 @@ Chart latency_chart(const Row& row) {
                            .colour = colour(i),
                            .values = {curve.begin(), curve.end()}});
   }
-  chart.y = ctl::duration_axis(std::max(least, 1e-7), std::max(most, 1e-6));
+  chart.y = html::duration_axis(std::max(least, 1e-7), std::max(most, 1e-6));
   return chart;
 }
 
@@ -129,9 +129,9 @@ std::string section(const Row& row) {
     out += table_of_systems(row, stage_columns, measure::node_us) + "<br>\n";
   }
   if (!has(row, measure::per_second)) return out;
-  out += "<div class=\"charts\">\n" + ctl::draw(throughput_chart(row));
+  out += "<div class=\"charts\">\n" + html::draw(throughput_chart(row));
   if (const Chart latencies = latency_chart(row); !latencies.lines.empty()) {
-    out += ctl::draw(latencies);
+    out += html::draw(latencies);
   }
   return out + "</div>\n";
 }
@@ -149,12 +149,12 @@ std::string to_page(const Report& report) {
           {row.title, in_words(row, target), figure(found(row, target)), verdict(row, target)});
     }
   }
-  std::string out = ctl::page_head("Grey beside its peers");
+  std::string out = html::page_head("Grey beside its peers");
   out += "<h1>Grey beside its peers</h1>\n<p class=\"soft\">" + escape_html(report.started) +
          ". Medians of the rounds, with the least and the most; ratios are taken within a round."
          "</p>\n<div class=\"tiles\">\n" +
-         ctl::tile(std::to_string(met), "targets met") +
-         ctl::tile(std::to_string(measured - met), "missed", measured > met) + "</div>\n";
+         html::tile(std::to_string(met), "targets met") +
+         html::tile(std::to_string(measured - met), "missed", measured > met) + "</div>\n";
   for (const std::string& note : report.notes) {
     out += "<p class=\"note\">" + escape_html(note) + "</p>\n";
   }
@@ -164,8 +164,8 @@ std::string to_page(const Report& report) {
            table({"what", "limit", "Grey's target", "found of the limit"}, limits);
   }
   for (const Row& row : report.rows) out += section(row);
-  out += "<h2>Settings</h2>\n" + ctl::pairs("settings", report.settings);
-  out += "<h2>Environment</h2>\n" + ctl::pairs("environment", report.environment);
+  out += "<h2>Settings</h2>\n" + html::pairs("settings", report.settings);
+  out += "<h2>Environment</h2>\n" + html::pairs("environment", report.environment);
   return out + "</body>\n</html>\n";
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace grey::ctl {
+namespace grey::html {
 
 struct Tick {
   double at = 0;
@@ -48,4 +48,4 @@ std::string draw(const Chart& chart);
 /// Text inside HTML, also inside quoted attributes.
 std::string escape_html(const std::string& text);
 
-}  // namespace grey::ctl
+}  // namespace grey::html

@@ -1,8 +1,8 @@
-#include "apps/greyctl/core/page.h"
+#include "apps/html/page.h"
 
-#include "apps/greyctl/core/chart.h"
+#include "apps/html/chart.h"
 
-namespace grey::ctl {
+namespace grey::html {
 
 namespace {
 
@@ -86,4 +86,4 @@ std::string pairs(const char* id, const std::vector<std::pair<std::string, std::
   return out + "</tbody></table></div>\n";
 }
 
-}  // namespace grey::ctl
+}  // namespace grey::html

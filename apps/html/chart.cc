@@ -1,10 +1,10 @@
-#include "apps/greyctl/core/chart.h"
+#include "apps/html/chart.h"
 
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
 
-namespace grey::ctl {
+namespace grey::html {
 
 namespace {
 
@@ -200,4 +200,4 @@ std::string escape_html(const std::string& text) {
   return out;
 }
 
-}  // namespace grey::ctl
+}  // namespace grey::html

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-namespace grey::ctl {
+namespace grey::html {
 
 /// Everything up to and with <body>.
 std::string page_head(const std::string& title);
@@ -16,4 +16,4 @@ std::string cells(const char* kind, const std::vector<std::string>& texts);
 /// A table of names and values.
 std::string pairs(const char* id, const std::vector<std::pair<std::string, std::string>>& rows);
 
-}  // namespace grey::ctl
+}  // namespace grey::html

@@ -1,8 +1,8 @@
-#include "apps/greyctl/core/chart.h"
+#include "apps/html/chart.h"
 
 #include <gtest/gtest.h>
 
-namespace grey::ctl {
+namespace grey::html {
 namespace {
 
 TEST(Chart, LinearAxesEndAtARoundNumberAboveTheHighest) {
@@ -49,4 +49,4 @@ TEST(Chart, GapsAreNoLines) {
 }
 
 }  // namespace
-}  // namespace grey::ctl
+}  // namespace grey::html

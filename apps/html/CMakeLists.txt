@@ -1,0 +1,1 @@
+grey_module(html)
