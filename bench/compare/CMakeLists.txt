@@ -31,13 +31,13 @@ target_include_directories(compare_messages SYSTEM PUBLIC ${generated})
 target_link_libraries(compare_messages PUBLIC PkgConfig::GRPC PkgConfig::PROTOBUF)
 
 grey_program(compare_bare_server
-  SOURCES servers/bare_server_main.cc servers/bare_server.cc servers/group_log.cc servers/mesh.cc
-          servers/skeleton.cc ../bare_ring.cc
-  DEPS base LIBS PkgConfig::URING)
+  SOURCES servers/bare_server_main.cc servers/bare_server.cc servers/formats_leader.cc
+          servers/group_log.cc servers/mesh.cc servers/quorum.cc servers/skeleton.cc ../bare_ring.cc
+  DEPS base protocol storage cluster_register LIBS PkgConfig::URING)
 grey_program(compare_rocksdb_server
-  SOURCES servers/rocksdb_server_main.cc servers/bare_server.cc servers/group_log.cc
-          servers/skeleton.cc ../bare_ring.cc
-  DEPS base storage_rocksdb LIBS PkgConfig::URING)
+  SOURCES servers/rocksdb_server_main.cc servers/bare_server.cc servers/formats_leader.cc
+          servers/group_log.cc servers/quorum.cc servers/skeleton.cc ../bare_ring.cc
+  DEPS base protocol storage storage_rocksdb cluster_register LIBS PkgConfig::URING)
 grey_program(compare_grey_server SOURCES servers/grey_server_main.cc
   DEPS base protocol rpc transport transport_select storage_memory cluster_ring cluster_node
   LIBS spdlog::spdlog)

@@ -25,18 +25,20 @@ void add_store_rows(std::vector<RowPlan>& rows) {
       {"put",
        "durable quorum put, 3 nodes, 100 B, 50 clients",
        shape(Operation::put, 50, 1, 100),
-       {"grey", "grey-spread", "grey-library", "etcd", "redis", "skeleton", "skeleton-rocksdb"},
+       {"grey", "grey-spread", "grey-library", "etcd", "redis", "skeleton", "formats-rocksdb"},
        {{per_second, "grey", "etcd", at_least, 4},
         {per_second, "grey", "redis", at_least, 1.6},
         {per_second, "grey", "skeleton", at_least, 0.7},
         {p99_us, "grey", "etcd", at_most, 1.0 / 3}}});
-  rows.back().limits = {{per_second, "skeleton-rocksdb", "skeleton", at_least, 0.7}};
+  rows.back().limits = {{per_second, "formats-rocksdb", "skeleton", at_least, 0.7}};
   rows.push_back({"put-pipelined",
                   "durable quorum put, 100 B, 50 connections pipelined by 16",
                   shape(Operation::put, 50, 16, 100),
-                  {"grey-patient", "skeleton", "skeleton-rocksdb"},
+                  {"grey-patient", "skeleton", "skeleton-rocksdb", "formats", "formats-rocksdb"},
                   {{per_second, "grey-patient", "skeleton", at_least, 0.5}}});
-  rows.back().limits = {{per_second, "skeleton-rocksdb", "skeleton", at_least, 0.5}};
+  rows.back().limits = {{per_second, "skeleton-rocksdb", "skeleton", at_least, 0.5},
+                        {per_second, "formats", "skeleton", at_least, 0.5},
+                        {per_second, "formats-rocksdb", "skeleton", at_least, 0.5}};
   rows.push_back({"put-one",
                   "durable quorum put, 1 client",
                   shape(Operation::put, 1, 1, 100),
@@ -50,12 +52,14 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   {"grey", "etcd", "redis"},
                   {}});
   rows.back().shape.keys = 1;
-  rows.push_back({"get",
-                  "linearizable get, 3 nodes, 100 B, 50 clients",
-                  shape(Operation::get, 50, 1, 100),
-                  {"grey", "grey-spread", "grey-library", "etcd", "skeleton-memory"},
-                  {{per_second, "grey", "etcd", at_least, 4},
-                   {per_second, "grey", "skeleton-memory", at_least, 0.6}}});
+  rows.push_back(
+      {"get",
+       "linearizable get, 3 nodes, 100 B, 50 clients",
+       shape(Operation::get, 50, 1, 100),
+       {"grey", "grey-spread", "grey-library", "etcd", "skeleton-memory", "formats-memory"},
+       {{per_second, "grey", "etcd", at_least, 4},
+        {per_second, "grey", "skeleton-memory", at_least, 0.6}}});
+  rows.back().limits = {{per_second, "formats-memory", "skeleton-memory", at_least, 0.6}};
   rows.push_back({"get-pipelined",
                   "linearizable get, 100 B, 50 connections pipelined by 16",
                   shape(Operation::get, 50, 16, 100),
@@ -92,6 +96,7 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   shape(Operation::put, 50, 1, 16 * kib),
                   {"grey", "etcd", "skeleton"},
                   {{per_second, "grey", "etcd", at_least, 5}}});
+  rows.back().limits = {{per_second, "skeleton", "etcd", at_least, 5}};
   rows.push_back({"get-memory",
                   "single node in memory, get of 100 B, 50 connections pipelined by 16",
                   shape(Operation::get, 50, 16, 100),
@@ -115,6 +120,7 @@ void add_wire_rows(std::vector<RowPlan>& rows) {
                   shape(Operation::echo, 50, 32, 64),
                   {"grey-echo", "bare-echo"},
                   {{per_second, "grey-echo", "", at_least, 2e6}}});
+  rows.back().limits = {{per_second, "bare-echo", "", at_least, 2e6}};
   rows.push_back({"bulk",
                   "messages of 64 KiB with CRC and credit, one connection",
                   shape(Operation::send, 1, 16, 64 * kib),

@@ -82,6 +82,17 @@ const std::vector<SystemKind>& system_kinds() {
       {"skeleton-10m-keys", "skeleton with RocksDB, 10 M keys",
        "The same with ten million keys. It never reads, and has no index of names.",
        make_skeleton_10m_keys},
+      {"formats", "skeleton in Grey's formats",
+       "The skeleton quorum, asked by Grey's generator in Grey's protocol. The leader alone makes "
+       "a "
+       "record of Grey's size, with its two hashes. No state of keys, no ballots compared, no sums "
+       "for repair, no deadlines, no bounds on memory.",
+       make_formats},
+      {"formats-memory", "skeleton in Grey's formats without disk",
+       "The same, nothing written; a get looks nothing up.", make_formats_without_disk},
+      {"formats-rocksdb", "skeleton in Grey's formats with RocksDB",
+       "The same with its disk, and a RocksDB behind each log as above.",
+       make_formats_with_rocksdb},
       {"two-skeletons", "two skeleton quorums",
        "Each with half of the clients, as two shards. Unlike Grey's they share no log.",
        make_two_skeletons},

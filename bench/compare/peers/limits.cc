@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "bench/bare_ring.h"
 #include "bench/compare/load/stream_load.h"
+#include "bench/compare/peers/grey_calls.h"
 #include "bench/compare/peers/many_keys.h"
 #include "bench/compare/peers/processes.h"
 #include "bench/compare/servers/skeleton.h"
@@ -153,21 +154,25 @@ class Records final : public Dialogue {
 };
 
 enum class Keeps { nothing, log, database };
+enum class Formats { none, greys };
 
 class Skeleton final : public System {
  public:
-  Skeleton(const Programs& programs, Keeps keeps, std::size_t quorums = 1)
+  Skeleton(const Programs& programs, Keeps keeps, Formats formats = Formats::none,
+           std::size_t quorums = 1)
       : program_(programs.folder +
                  (keeps == Keeps::database ? "/compare_rocksdb_server" : "/compare_bare_server")),
         keeps_(keeps),
+        formats_(formats),
         quorums_(quorums) {}
   Status start(const std::string& directory) override {
     const auto ports = processes_.reserve_ports(3 * quorums_);
     if (!ports) return std::unexpected(ports.error());
     const auto name = [&](std::size_t i) { return std::to_string((*ports)[i]); };
+    const char* const lead = formats_ == Formats::greys ? "lead-formats" : "lead";
     for (std::size_t i = 0; i < ports->size(); ++i) {
       const bool leads = i % 3 == 2;  // when its followers are there
-      std::vector<std::string> arguments = {program_, leads ? "lead" : "follow", name(i)};
+      std::vector<std::string> arguments = {program_, leads ? lead : "follow", name(i)};
       if (leads) arguments.insert(arguments.end(), {name(i - 2), name(i - 1)});
       if (keeps_ != Keeps::nothing) arguments.push_back(directory + "/" + name(i));
       if (Status up = processes_.start(arguments, directory + "/log"); !up) return up;
@@ -178,6 +183,14 @@ class Skeleton final : public System {
   }
   std::vector<pid_t> processes() const override { return processes_.ids(); }
   Status drive(const Shape& shape, Meter& meter) override {
+    if (formats_ == Formats::greys) {
+      const cluster::Topology leader{
+          .cluster_id = "compare",
+          .replication_factor = 1,
+          .nodes = {{1, "127.0.0.1:" + std::to_string(leaders_.front()), "", ""}}};
+      Versions unused;
+      return drive_store(leader, shape, unused, meter);
+    }
     Records records(shape, keeps_ == Keeps::database);
     return run_stream_load(leaders_, shape, records, meter);
   }
@@ -185,6 +198,7 @@ class Skeleton final : public System {
  private:
   const std::string program_;
   const Keeps keeps_;
+  const Formats formats_;
   const std::size_t quorums_;
   std::vector<std::uint16_t> leaders_;
   Processes processes_;
@@ -240,11 +254,20 @@ std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs) {
 std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs) {
   return std::make_unique<Skeleton>(programs, Keeps::database);
 }
+std::unique_ptr<System> make_formats(const Programs& programs) {
+  return std::make_unique<Skeleton>(programs, Keeps::log, Formats::greys);
+}
+std::unique_ptr<System> make_formats_without_disk(const Programs& programs) {
+  return std::make_unique<Skeleton>(programs, Keeps::nothing, Formats::greys);
+}
+std::unique_ptr<System> make_formats_with_rocksdb(const Programs& programs) {
+  return std::make_unique<Skeleton>(programs, Keeps::database, Formats::greys);
+}
 std::unique_ptr<System> make_skeleton_10m_keys(const Programs& programs) {
   return std::make_unique<ManyKeys>(make_skeleton_with_rocksdb(programs), 16);
 }
 std::unique_ptr<System> make_two_skeletons(const Programs& programs) {
-  return std::make_unique<Skeleton>(programs, Keeps::log, 2);
+  return std::make_unique<Skeleton>(programs, Keeps::log, Formats::none, 2);
 }
 std::unique_ptr<System> make_mesh_of(const Programs& programs, std::size_t members) {
   return std::make_unique<Mesh>(programs, members);

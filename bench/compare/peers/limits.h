@@ -1,4 +1,4 @@
-// The physical limits: programs of our own with none of Grey's layers.
+// The physical limits: programs of our own with none of Grey's layers, or its formats only.
 #pragma once
 #include "bench/compare/peers/system.h"
 
@@ -15,6 +15,10 @@ std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs);
 /// With a disk, and a RocksDB behind each log.
 std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs);
 std::unique_ptr<System> make_skeleton_10m_keys(const Programs& programs);
+/// The three kinds of skeleton in Grey's formats (servers/formats_leader.h); puts and gets only.
+std::unique_ptr<System> make_formats(const Programs& programs);
+std::unique_ptr<System> make_formats_without_disk(const Programs& programs);
+std::unique_ptr<System> make_formats_with_rocksdb(const Programs& programs);
 /// Two quorums with a disk, each for half of the clients.
 std::unique_ptr<System> make_two_skeletons(const Programs& programs);
 /// So many processes without a leader (servers/mesh.h), and clients in proportion to three.

@@ -1,8 +1,9 @@
-// compare_bare_server: the physical limits, servers with none of Grey's layers.
+// compare_bare_server: the physical limits, servers with none of Grey's layers but its formats.
 //
 //   echo PORT                               sends back what comes
 //   sink PORT                               reads what comes, one connection at a time
 //   lead PORT FOLLOWER FOLLOWER [LOG_FILE]  the skeleton quorum (skeleton.h)
+//   lead-formats ...                        the same in Grey's formats (formats_leader.h)
 //   follow PORT [LOG_FILE]
 //   mesh PORT LOG_FILE OTHER OTHER...       one of many without a leader (mesh.h)
 #include <sys/socket.h>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "bench/compare/servers/bare_server.h"
+#include "bench/compare/servers/formats_leader.h"
 #include "bench/compare/servers/mesh.h"
 #include "bench/compare/servers/skeleton.h"
 
@@ -51,13 +53,17 @@ int run(const std::vector<std::string>& arguments) {
   if (what == "echo") echo(port_from(at(1)));
   if (what == "sink") sink(port_from(at(1)));
   if (what == "lead") lead_skeleton(port_from(at(1)), {port_from(at(2)), port_from(at(3))}, at(4));
+  if (what == "lead-formats") {
+    lead_with_formats(port_from(at(1)), {port_from(at(2)), port_from(at(3))}, at(4), {});
+  }
   if (what == "follow") follow_skeleton(port_from(at(1)), at(2));
   if (what == "mesh" && arguments.size() >= 5) {
     std::vector<std::uint16_t> others;
     for (std::size_t i = 3; i < arguments.size(); ++i) others.push_back(port_from(at(i)));
     serve_in_mesh(port_from(at(1)), others, at(2));
   }
-  std::fprintf(stderr, "usage: compare_bare_server echo|sink|lead|follow|mesh PORT ...\n");
+  std::fprintf(stderr,
+               "usage: compare_bare_server echo|sink|lead|lead-formats|follow|mesh PORT ...\n");
   return 1;
 }
 

@@ -3,6 +3,7 @@
 // memtable. The limit for whoever gives each write to a RocksDB on each of three replicas.
 //
 //   lead PORT FOLLOWER FOLLOWER LOG_FILE
+//   lead-formats ...  the same in Grey's formats (formats_leader.h)
 //   follow PORT LOG_FILE
 #include <rocksdb/db.h>
 
@@ -13,6 +14,7 @@
 #include <thread>
 
 #include "base/check.h"
+#include "bench/compare/servers/formats_leader.h"
 #include "bench/compare/servers/skeleton.h"
 #include "storage/rocksdb/memtable.h"
 #include "storage/rocksdb/tuning.h"
@@ -91,9 +93,11 @@ class Database {
 };
 
 int run(const std::vector<std::string>& arguments) {
-  const bool leads = arguments.size() == 5 && arguments[0] == "lead";
+  const bool leads =
+      arguments.size() == 5 && (arguments[0] == "lead" || arguments[0] == "lead-formats");
   if (!leads && (arguments.size() != 3 || arguments[0] != "follow")) {
-    std::fprintf(stderr, "usage: compare_rocksdb_server lead|follow PORT ... LOG_FILE\n");
+    std::fprintf(stderr,
+                 "usage: compare_rocksdb_server lead|lead-formats|follow PORT ... LOG_FILE\n");
     return 1;
   }
   const auto port = [&](std::size_t i) {
@@ -101,7 +105,8 @@ int run(const std::vector<std::string>& arguments) {
   };
   Database database(arguments.back() + ".rocksdb");
   const GroupLog::Reader reader = [&](ByteView group) { database.add(group); };
-  if (leads) lead_skeleton(port(1), {port(2), port(3)}, arguments.back(), reader);
+  const auto lead = arguments[0] == "lead" ? lead_skeleton : lead_with_formats;
+  if (leads) lead(port(1), {port(2), port(3)}, arguments.back(), reader);
   follow_skeleton(port(1), arguments.back(), reader);
 }
 
