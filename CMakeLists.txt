@@ -14,9 +14,7 @@ include(GreyModule)
 
 enable_testing()
 
-# Bottom to top: a module may only depend on modules named above it. The speed of the first ones is
-# Grey's, and must not depend on which files happen to share a batch.
-set(GREY_MEASURED_MODULES ON)
+# Bottom to top: a module may only depend on modules named above it.
 add_subdirectory(base)
 add_subdirectory(metrics)
 add_subdirectory(flowcontrol)
@@ -27,7 +25,6 @@ add_subdirectory(rpc)
 add_subdirectory(storage)
 add_subdirectory(cluster)
 add_subdirectory(client)
-set(GREY_MEASURED_MODULES OFF)
 add_subdirectory(sim)
 add_subdirectory(apps)
 add_subdirectory(tests)

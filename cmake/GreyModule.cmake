@@ -1,11 +1,12 @@
 # grey_module(<name> [DEPS <module>...] [LIBS <library>...] [TEST_DEPS ...] [TEST_LIBS ...]
-#             [TEST_THREADS])
+#             [TEST_THREADS] [HOT <source>...])
 #
 # One folder, one library: every *.cc beside the CMakeLists.txt that calls this, except *_test.cc,
 # becomes grey_<name>; the *_test.cc files become <name>_test, each gtest case a ctest case.
 # DEPS are the only modules whose headers it may include (tools/lint_structure.py checks it).
+# HOT are the files that every message passes (grey_hot_path).
 function(grey_module name)
-  cmake_parse_arguments(M "TEST_THREADS" "" "DEPS;LIBS;TEST_DEPS;TEST_LIBS" ${ARGN})
+  cmake_parse_arguments(M "TEST_THREADS" "" "DEPS;LIBS;TEST_DEPS;TEST_LIBS;HOT" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   set(tests ${sources})
   list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
@@ -14,10 +15,9 @@ function(grey_module name)
   list(TRANSFORM M_TEST_DEPS PREPEND grey_)
 
   if(sources)
-    if(GREY_SANITIZE OR NOT GREY_MEASURED_MODULES)
-      grey_batch(grey_${name} sources)
-    endif()
-    add_library(grey_${name} STATIC ${sources})
+    grey_hot_path(hot_unit sources ${M_HOT})
+    grey_batch(grey_${name} sources)
+    add_library(grey_${name} STATIC ${hot_unit} ${sources})
     target_link_libraries(grey_${name} PUBLIC grey_options ${M_DEPS} ${M_LIBS})
     grey_use_pch(grey_${name})
   else()
@@ -56,6 +56,7 @@ function(grey_test target)
   add_executable(${target} ${T_SOURCES})
   target_link_libraries(${target} PRIVATE grey_options ${T_DEPS} ${T_LIBS}
     GTest::gtest GTest::gmock GTest::gtest_main)
+  target_compile_options(${target} PRIVATE ${GREY_TEST_FLAGS})
   target_precompile_headers(${target} REUSE_FROM grey_test_pch)
   set(label)
   if(T_THREADS)
@@ -94,5 +95,6 @@ endfunction()
 # Another for tests: GoogleTest's headers are a third of what compiling one takes.
 add_library(grey_test_pch STATIC ${CMAKE_SOURCE_DIR}/cmake/pch.cc)
 target_link_libraries(grey_test_pch PUBLIC grey_options GTest::gtest GTest::gmock)
+target_compile_options(grey_test_pch PRIVATE ${GREY_TEST_FLAGS})
 target_precompile_headers(grey_test_pch PUBLIC ${CMAKE_SOURCE_DIR}/cmake/pch.h
   <gtest/gtest.h> <gmock/gmock.h>)

@@ -1,5 +1,6 @@
 # Compiler settings that hold for every target of the project.
 set(GREY_SANITIZE "" CACHE STRING "Value for -fsanitize= (empty: none)")
+set(GREY_TEST_FLAGS "" CACHE STRING "More flags for the tests' own files, not for what they link")
 option(GREY_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 
 if(NOT CMAKE_BUILD_TYPE)

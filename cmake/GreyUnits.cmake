@@ -1,7 +1,7 @@
 # Files that the compiler is given together (docs/adr/0037-batched-builds.md). Their private names
 # must differ; tools/lint_structure.py checks it. Only g++ gets them so: clang, in the lint and in
 # `make clang`, shows that each file compiles by itself.
-option(GREY_BATCHES "Compile tests and programs several files at a time (faster from nothing)" ON)
+option(GREY_BATCHES "Compile several files at a time (faster from nothing)" ON)
 
 # Writes the file <unit>, which includes the sources. By their names from the root, so that it is the
 # same to ccache in every checkout; those of CMake's UNITY_BUILD are not.
@@ -13,6 +13,10 @@ function(grey_write_unit unit)
     string(APPEND text "#include \"${source}\"\n")
   endforeach()
   file(CONFIGURE OUTPUT ${unit} CONTENT "${text}")
+  # A local may be named like a constant of another file; clang tells of those of its own. And g++
+  # takes an included file for a header, whose classes must have no private types.
+  set_source_files_properties(${unit} PROPERTIES
+    COMPILE_OPTIONS "-Wno-shadow;-Wshadow=local;-Wno-subobject-linkage")
 endfunction()
 
 # grey_batch(<target> <list>)
@@ -50,32 +54,31 @@ function(grey_batch target list)
       list(SUBLIST in_${folder} ${begin} ${length} batch)
       set(unit ${CMAKE_CURRENT_BINARY_DIR}/${target}.batches/${folder}_${number}.cc)
       grey_write_unit(${unit} ${batch})
-      # A local may be named like a constant of another file; clang tells of those of its own. And
-      # g++ takes an included file for a header, whose classes must have no private types.
-      set_source_files_properties(${unit} PROPERTIES
-        COMPILE_OPTIONS "-Wno-shadow;-Wshadow=local;-Wno-subobject-linkage")
       list(APPEND units ${unit})
     endforeach()
   endforeach()
   set(${list} ${units} PARENT_SCOPE)
 endfunction()
 
-# grey_hot_path(<module> <source>...)
+# grey_hot_path(<result> <list> <source>...)
 #
+# Takes the sources out of the variable <list>, and names their unit in <result>.
 # The files of a module that every message passes are compiled as one, with much inlining: small
 # files and functions are for readers, and should cost nothing. That gains what link-time
 # optimisation does, which takes a minute for each program.
-function(grey_hot_path name)
-  if(GREY_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+function(grey_hot_path result list)
+  set(${result} "" PARENT_SCOPE)
+  if(NOT ARGN OR GREY_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     return()
   endif()
   set(unit ${CMAKE_CURRENT_BINARY_DIR}/hot_path.cc)
   grey_write_unit(${unit} ${ARGN})
   list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE joined)
-  get_target_property(sources grey_${name} SOURCES)
-  list(REMOVE_ITEM sources ${joined})
-  set_property(TARGET grey_${name} PROPERTY SOURCES ${unit} ${sources})
+  list(REMOVE_ITEM ${list} ${joined})
+  set(${list} ${${list}} PARENT_SCOPE)
+  set(${result} ${unit} PARENT_SCOPE)
   # A precompiled header would bring its own limits, without a word.
-  set_source_files_properties(${unit} PROPERTIES SKIP_PRECOMPILE_HEADERS ON
-    COMPILE_OPTIONS "-finline-limit=600;--param=inline-unit-growth=200")
+  set_source_files_properties(${unit} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  set_property(SOURCE ${unit} APPEND PROPERTY
+    COMPILE_OPTIONS -finline-limit=600 --param=inline-unit-growth=200)
 endfunction()

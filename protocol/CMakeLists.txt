@@ -1,8 +1,8 @@
 grey_module(protocol DEPS base flowcontrol LIBS OpenSSL::Crypto PkgConfig::LZ4
-  TEST_LIBS nlohmann_json::nlohmann_json)
-grey_hot_path(protocol data_fields.cc data_messages.cc
-  frame_reader.cc frame_writer.cc messages.cc outgoing.cc session.cc
-  session_receive.cc session_send.cc wire.cc)
+  TEST_LIBS nlohmann_json::nlohmann_json
+  HOT data_fields.cc data_messages.cc msgpack_reader.cc payload_opener.cc
+      frame_reader.cc frame_writer.cc messages.cc outgoing.cc session.cc
+      session_receive.cc session_send.cc wire.cc)
 
 # A binary of its own: it replaces the global allocator to count.
 grey_test(protocol_allocation_test SOURCES testing/allocation_test.cc DEPS protocol)

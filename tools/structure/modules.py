@@ -6,7 +6,7 @@ import re
 from structure import rules
 
 KEYWORDS = {"DEPS", "COMPILED_IN", "LIBS", "TEST_DEPS", "TEST_LIBS", "SOURCES", "TIMEOUT",
-            "THREADS", "PROCESSES", "TEST_THREADS"}
+            "THREADS", "PROCESSES", "TEST_THREADS", "HOT"}
 CALL = re.compile(
     r"\b(grey_module|grey_test|grey_program|grey_fuzz_target|target_link_libraries)\s*\(([^)]*)\)")
 
