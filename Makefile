@@ -64,7 +64,8 @@ build: deps
 	@$(call compile,$(PRESET))
 
 # Only the programs that a user has: tests, simulators and benchmarks are two thirds of a build.
-demo: deps
+demo:
+	@tools/install-deps.sh build
 	@cmake --preset release
 	@cmake --build build/release -j $(JOBS) --target grey-demo greyd greyctl
 	@build/release/apps/grey_demo/grey-demo
@@ -109,7 +110,7 @@ instructions: build
 	@bench/instructions/check.py build/release/bench/instructions/hot_paths
 
 compare:
-	@tools/install-deps.sh build test compare
+	@tools/install-deps.sh build compare
 	@cmake --preset release -DGREY_COMPARE=ON
 	@cmake --build build/release -j $(JOBS) --target grey-compare
 	@build/release/bench/compare/grey-compare --output build/compare $(COMPARE)

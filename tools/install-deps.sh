@@ -2,11 +2,11 @@
 # Installs what Grey needs from Debian 12, by package name. Quick and silent about the network when
 # everything is there already; safe to run again.
 #
-#   tools/install-deps.sh                 what `make test` and `make demo` need (groups build, test)
+#   tools/install-deps.sh                 what `make test` needs (groups build, test)
 #   tools/install-deps.sh build lint      only these groups
 #   tools/install-deps.sh --list [group]  print the names and do nothing
 #
-# Groups: build (compilers and libraries), test (test libraries, model checker, promtool,
+# Groups: build (compilers and libraries), test (model checker, browser, promtool,
 # systemd-analyze and valgrind for what is checked by them), docs (the reference of the client library), lint
 # (formatter and static checks), fuzz (clang with libFuzzer and sanitizers), compare (the peers of
 # `make compare`, whose services are switched off again: the comparison starts its own; and perf for
@@ -17,9 +17,9 @@ declare -A groups=(
   [build]="g++ cmake ninja-build ccache git make python3 pkg-config
     liburing-dev libboost1.81-dev libc-ares-dev liblz4-dev zlib1g-dev libisal-dev libssl-dev libxxhash-dev
     librocksdb-dev libjemalloc-dev libsnappy-dev libzstd-dev libbz2-dev libgflags-dev
-    libyaml-cpp-dev libcli11-dev libspdlog-dev libfmt-dev nlohmann-json3-dev"
-  [test]="libgtest-dev libgmock-dev libbenchmark-dev librapidcheck-dev spin
-    jq chromium tshark python3-cryptography prometheus systemd zsh valgrind"
+    libyaml-cpp-dev libcli11-dev libspdlog-dev libfmt-dev nlohmann-json3-dev
+    libgtest-dev libgmock-dev libbenchmark-dev librapidcheck-dev"
+  [test]="spin jq chromium tshark python3-cryptography prometheus systemd zsh valgrind"
   [docs]="doxygen"
   [lint]="clang-19 clang-format-19 clang-tidy-19"
   [fuzz]="clang-19 libclang-rt-19-dev llvm-19"
