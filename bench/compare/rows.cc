@@ -50,7 +50,8 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   "durable quorum put, 100 B, 50 clients on one key",
                   shape(Operation::put, 50, 1, 100),
                   {"grey", "etcd", "redis"},
-                  {}});
+                  {},
+                  true});
   rows.back().shape.keys = 1;
   rows.push_back(
       {"get",
@@ -64,7 +65,8 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   "linearizable get, 100 B, 50 connections pipelined by 16",
                   shape(Operation::get, 50, 16, 100),
                   {"grey-patient", "skeleton-memory"},
-                  {}});
+                  {},
+                  true});
   rows.push_back({"get-one",
                   "linearizable get, 1 client",
                   shape(Operation::get, 1, 1, 100),
@@ -79,7 +81,8 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   "read and compare-and-swap until it succeeds, 50 clients on one key",
                   shape(Operation::count, 50, 1, 100),
                   {"grey", "etcd"},
-                  {}});
+                  {},
+                  true});
   rows.back().shape.keys = 1;
   rows.push_back({"list",
                   "the 100 keys of a prefix with their values of 100 B, 50 clients",
@@ -90,7 +93,8 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   "the 100 keys of a prefix with their values of 100 B, 1 client",
                   shape(Operation::list, 1, 1, 100),
                   {"grey", "etcd"},
-                  {}});
+                  {},
+                  true});
   rows.push_back({"put-16k",
                   "durable quorum put of 16 KiB, 50 clients",
                   shape(Operation::put, 50, 1, 16 * kib),

@@ -21,6 +21,9 @@ inline constexpr const char* generator_cpu_us =
 inline constexpr const char* system_calls = "system_calls";  // of all, each operation
 inline constexpr const char* resident_mib = "resident_mib";  // of the servers, at the end
 inline constexpr const char* share_of_peak = "share_of_peak";
+// Of all processors' time while it was measured.
+inline constexpr const char* idle_percent = "idle_percent";
+inline constexpr const char* stolen_percent = "stolen_percent";
 // Means that Grey's nodes tell of themselves.
 inline constexpr const char* node_us = "node_us";      // of an operation, in the node asked
 inline constexpr const char* commit_us = "commit_us";  // of a replica's batch, until it is durable

@@ -33,7 +33,9 @@ inline constexpr Column columns[] = {{measure::per_second, "a second"},
                                      {measure::servers_cpu_us, "CPU µs, servers"},
                                      {measure::generator_cpu_us, "CPU µs, generator"},
                                      {measure::system_calls, "system calls"},
-                                     {measure::resident_mib, "memory MiB"}};
+                                     {measure::resident_mib, "memory MiB"},
+                                     {measure::idle_percent, "idle %"},
+                                     {measure::stolen_percent, "stolen %"}};
 
 /// And of where Grey's own time goes.
 inline constexpr Column stage_columns[] = {{measure::p50_us, "at the client, p50 µs"},

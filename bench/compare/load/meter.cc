@@ -57,11 +57,15 @@ void Meter::begin_measured(MonotonicTime now) {
   phase_end_ = now + options_.measured;
   servers_time_ = processor_time(options_.servers);
   own_time_ = own_processor_time();
+  machine_time_ = machine_time();
 }
 
 void Meter::end_measured(MonotonicTime now) {
   const Duration servers = processor_time(options_.servers) - servers_time_;
   const Duration own = own_processor_time() - own_time_;
+  if (const auto after = machine_time(); after && machine_time_) {
+    add_shares(*machine_time_, *after, sample_);
+  }
   const auto operations = static_cast<double>(latency_.count() + untimed_);
   const double seconds = in_seconds(now - measured_from_);
   auto& measures = sample_.measures;

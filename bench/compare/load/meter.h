@@ -16,6 +16,7 @@
 
 #include "apps/load/core/histogram.h"
 #include "base/clock.h"
+#include "bench/compare/core/machine_time.h"
 #include "bench/compare/core/report.h"
 #include "bench/compare/load/system_calls.h"
 
@@ -73,6 +74,7 @@ class Meter {
   MonotonicTime phase_end_ = never;
   MonotonicTime measured_from_{};
   Duration servers_time_{}, own_time_{};
+  std::optional<MachineTime> machine_time_;
   load::Histogram latency_;
   std::uint64_t untimed_ = 0;  // in the measured time
   std::uint64_t ended_ = 0;

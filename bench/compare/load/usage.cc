@@ -4,35 +4,27 @@
 #include <unistd.h>
 
 #include <fstream>
-#include <iterator>
-#include <sstream>
 #include <string>
 
 namespace grey::compare {
 
 Duration processor_time(const std::vector<pid_t>& processes) {
-  static const long ticks_per_second = ::sysconf(_SC_CLK_TCK);
-  std::int64_t ticks = 0;
+  Duration sum{};
   for (const pid_t process : processes) {
-    std::ifstream file("/proc/" + std::to_string(process) + "/stat");
-    std::string text{std::istreambuf_iterator<char>(file), {}};
-    // The program's name, in parentheses, may hold anything; utime is the 12th field after it.
-    const auto name_end = text.rfind(')');
-    if (name_end == std::string::npos) continue;
-    std::istringstream fields(text.substr(name_end + 1));
-    std::string skipped;
-    for (int i = 0; i < 11; ++i) fields >> skipped;
-    std::int64_t user = 0, system = 0;
-    fields >> user >> system;
-    ticks += user + system;
+    clockid_t clock{};
+    timespec time{};
+    if (::clock_getcpuclockid(process, &clock) != 0 || ::clock_gettime(clock, &time) != 0) continue;
+    sum += std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
   }
-  return std::chrono::nanoseconds(ticks * (1'000'000'000 / ticks_per_second));
+  return sum;
 }
 
-Duration own_processor_time() {
-  timespec time{};
-  ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
-  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+Duration own_processor_time() { return processor_time({::getpid()}); }
+
+std::optional<MachineTime> machine_time() {
+  std::string line;
+  std::getline(std::ifstream("/proc/stat"), line);
+  return parse_machine_time(line);
 }
 
 double resident_mib(const std::vector<pid_t>& processes) {

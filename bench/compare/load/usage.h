@@ -1,10 +1,11 @@
-// What processes have taken of the machine so far, from /proc.
+// What processes have taken of the machine so far.
 #pragma once
 #include <sys/types.h>
 
 #include <vector>
 
 #include "base/clock.h"
+#include "bench/compare/core/machine_time.h"
 
 namespace grey::compare {
 
@@ -12,6 +13,8 @@ namespace grey::compare {
 Duration processor_time(const std::vector<pid_t>& processes);
 /// The same of this process.
 Duration own_processor_time();
+/// None if the kernel does not tell.
+std::optional<MachineTime> machine_time();
 /// Resident memory, the pages of files that are mapped left out.
 double resident_mib(const std::vector<pid_t>& processes);
 
