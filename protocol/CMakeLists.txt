@@ -1,6 +1,6 @@
 grey_module(protocol DEPS base flowcontrol LIBS OpenSSL::Crypto PkgConfig::LZ4
   TEST_LIBS nlohmann_json::nlohmann_json
-  HOT data_fields.cc data_messages.cc msgpack_reader.cc payload_opener.cc
+  HOT data_fields.cc data_messages.cc
       frame_reader.cc frame_writer.cc messages.cc outgoing.cc session.cc
       session_receive.cc session_send.cc wire.cc)
 
