@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "bench/compare/core/wording.h"
 #include "bench/compare/load/usage.h"
 
 namespace grey::compare {
@@ -74,10 +75,23 @@ class RowRun {
         row_.contestants[next].rounds.push_back(measure(entrants_[next]));
       }
     }
+    warn_of_stolen_time();
     return std::move(row_);
   }
 
  private:
+  // It does not meet all systems alike, so taking turns does not make up for it.
+  void warn_of_stolen_time() {
+    constexpr double harmless_percent = 10;
+    double most = 0;
+    for (const Contestant& contestant : row_.contestants) {
+      most = std::max(most, spread_of(contestant, measure::stolen_percent).median);
+    }
+    if (most <= harmless_percent) return;
+    row_.problems.push_back("the host took " + figure(most) +
+                            " % of a system's turns: do not trust the row's ratios");
+  }
+
   void add(const SystemKind& kind, const Programs& programs, const std::string& id_suffix,
            const std::string& name_suffix) {
     const std::string id = kind.id + id_suffix, name = kind.name + name_suffix;
