@@ -15,6 +15,9 @@ namespace {
 
 constexpr std::size_t scrubbed_page_entries = 256;
 constexpr std::size_t scrubbed_page_bytes = 256u << 10;
+/// What a page counts for however little it has: it wakes two threads and seeks in every table, and
+/// a pass has thousands that are empty.
+constexpr std::uint64_t page_cost_bytes_min = 32u << 10;
 constexpr Duration pause_after_failed_page = std::chrono::seconds(10);
 /// It rests for so many times as long as a page has taken, at least.
 constexpr int rest_factor = 2;
@@ -124,8 +127,9 @@ void RecordScrubber::on_page(const Page& page) {
   // As slowly as the interval allows, but not slower than the least rate.
   const auto due =
       std::chrono::duration_cast<Duration>(options_.interval * pass_share * share_done());
+  const std::uint64_t cost_bytes = std::max(page.bytes, page_cost_bytes_min);
   const Duration at_least_rate = std::chrono::microseconds(
-      page.bytes * 1'000'000 / std::max<std::uint64_t>(1, options_.bytes_per_second_min));
+      cost_bytes * 1'000'000 / std::max<std::uint64_t>(1, options_.bytes_per_second_min));
   const Duration rest = std::min<Duration>(pass_began_ + due - now, at_least_rate);
   schedule(std::max<Duration>(rest, rest_factor * (now - page_began_)), &RecordScrubber::next_page);
 }

@@ -103,6 +103,13 @@ TEST_F(RecordScrubberTest, WhatIsSoundIsReadOnceInAnInterval) {
   EXPECT_EQ(lines_, 0);
 }
 
+TEST_F(RecordScrubberTest, PagesWithNextToNothingArePacedToo) {
+  const MonotonicTime first_page = executor_.now() + 1min;
+  scrub_once();
+  constexpr int pages = 4 * 3;  // ranges, kinds
+  EXPECT_GE(executor_.now() - first_page, pages * 30ms);
+}
+
 TEST_F(RecordScrubberTest, AFaultyRecordIsFoundThoughItIsCached) {
   ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name(7)), random_));
   EXPECT_EQ(ask(name(7), ReadRequest{}).error, ErrorCode::ok) << "from memory";
