@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "storage/rocksdb/file_check.h"
+#include "storage/rocksdb/giving_way.h"
 
 namespace grey::storage {
 namespace {
@@ -56,6 +57,7 @@ void FileScrubber::suspect(const rocksdb::Status& status) {
 }
 
 void FileScrubber::run() {
+  give_way(ProcessorShare::equal);  // it paces itself
   std::uint64_t next_pass_us = now_us() + to_us(options_.first_after);
   while (rest_until(next_pass_us)) {
     const std::uint64_t began_us = now_us();

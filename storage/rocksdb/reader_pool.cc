@@ -1,11 +1,9 @@
 #include "storage/rocksdb/reader_pool.h"
 
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include <utility>
 
 #include "base/check.h"
+#include "storage/rocksdb/giving_way.h"
 
 namespace grey::storage {
 
@@ -38,11 +36,11 @@ class ReaderPool::Charge {
 };
 
 ReaderPool::ReaderPool(int threads, std::size_t reads_max, std::size_t result_bytes_max,
-                       int niceness)
+                       Priority priority)
     : reads_max_(reads_max), result_bytes_max_(result_bytes_max) {
   for (int i = 0; i < threads; ++i)
-    threads_.emplace_back([this, niceness] {
-      if (niceness != 0) ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), niceness);
+    threads_.emplace_back([this, priority] {
+      if (priority == Priority::background) give_way(ProcessorShare::third);
       run();
     });
 }

@@ -22,9 +22,11 @@ class ReaderPool {
     std::size_t bytes = 0;
   };
   using Read = std::move_only_function<Finished()>;
+  /// Threads of the background give way to all others (giving_way.h).
+  enum class Priority { usual, background };
 
-  /// `niceness` of the threads: see nice(2).
-  ReaderPool(int threads, std::size_t reads_max, std::size_t result_bytes_max, int niceness = 0);
+  ReaderPool(int threads, std::size_t reads_max, std::size_t result_bytes_max,
+             Priority priority = Priority::usual);
   /// No read may be waiting or under way.
   ~ReaderPool();
 

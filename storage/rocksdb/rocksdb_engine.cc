@@ -13,7 +13,6 @@
 #include "storage/rocksdb/file_watch.h"
 #include "storage/rocksdb/kept_files.h"
 #include "storage/rocksdb/large_puts.h"
-#include "storage/rocksdb/nice_compactions.h"
 #include "storage/rocksdb/opening.h"
 #include "storage/rocksdb/reader.h"
 #include "storage/rocksdb/reader_pool.h"
@@ -74,10 +73,6 @@ RoomCheck room_check(rocksdb::FileSystem& files, std::string path, std::uint64_t
 }
 
 }  // namespace
-
-// Whoever waits for a small commit or a read goes first. Not by much: on a busy machine the lowest
-// priority is none at all.
-static constexpr int niceness_of_large_puts = 5;
 
 // What all ports share.
 struct RocksDbEngine::Parts {
@@ -242,7 +237,6 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
     tuning.listeners.push_back(
         std::make_shared<BackgroundErrors>(parts->health, mailbox, options.on_background_error));
     tuning.listeners.push_back(parts->flushes);
-    tuning.listeners.push_back(std::make_shared<NiceCompactions>());
     auto database = open_database(tuning, path);
     const auto fatal = parts->health->fatal();
     if (fatal || !database) {
@@ -279,8 +273,9 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
         options.value_check_interval);
     parts->large_puts = std::make_unique<LargePuts>(*parts->database, *parts->values,
                                                     *parts->committer, check_room, parts->health);
-    parts->large_writer = std::make_unique<ReaderPool>(
-        1, options.reads_queued_max, options.read_results_bytes_max, niceness_of_large_puts);
+    parts->large_writer =
+        std::make_unique<ReaderPool>(1, options.reads_queued_max, options.read_results_bytes_max,
+                                     ReaderPool::Priority::background);
     parts->space = std::make_unique<SpaceKeeper>(*parts->database, options.space_check_interval);
     return std::unique_ptr<RocksDbEngine>(new RocksDbEngine(std::move(parts), std::move(mailbox)));
   } catch (const std::exception& exception) {

@@ -5,6 +5,7 @@
 #include <rocksdb/table.h>
 
 #include "storage/rocksdb/file_checksum.h"
+#include "storage/rocksdb/giving_way.h"
 #include "storage/rocksdb/memtable.h"
 #include "storage/rocksdb/notes.h"
 
@@ -58,6 +59,7 @@ void tune_memory(rocksdb::Options& to, const RocksDbOptions& from) {
 
 void tune_background(rocksdb::Options& to, const RocksDbOptions& from) {
   to.max_background_jobs = from.background_jobs_max;
+  to.listeners.push_back(std::make_shared<JobsGiveWay>());
   to.level_compaction_dynamic_level_bytes = true;
   // A merge with the next level writes most of that anew, so it is to be worth it: with large
   // values that is where the time goes. Each table more is one more for reads to look into.

@@ -6,7 +6,7 @@
 
 namespace grey::storage {
 
-/// Everything but the environment and the listeners.
+/// Everything but the environment and the listeners that report to the engine.
 rocksdb::Options tuned(const RocksDbOptions& options);
 
 }  // namespace grey::storage

@@ -1,8 +1,5 @@
 #include "storage/rocksdb/value_cleaner.h"
 
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -10,13 +7,13 @@
 #include <string>
 #include <utility>
 
+#include "storage/rocksdb/giving_way.h"
 #include "storage/rocksdb/journal_files.h"
 #include "storage/rocksdb/kept_values.h"
 
 namespace grey::storage {
 namespace {
 
-constexpr int niceness = 5;  // whoever waits for a commit or a read goes first, but not by much
 // Written anew at once: small enough for a commit beside it not to notice.
 constexpr std::size_t piece_bytes = 128u << 10;
 // Of a file's values, to know about how many are in use: to ask RocksDB for all of them takes
@@ -50,7 +47,7 @@ ValueCleaner::~ValueCleaner() {
 }
 
 void ValueCleaner::run() {
-  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), niceness);
+  give_way(ProcessorShare::third);
   while (rest(interval_)) {
     std::optional<std::uint64_t> file;
     do {
