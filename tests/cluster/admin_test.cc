@@ -271,6 +271,7 @@ TEST(ServiceManager, AUnitOfThePackageIsSoundAndTight) {
                                         "--threshold=20", "--no-pager", path},
                                        directory.path());
   EXPECT_EQ(rated.exit_status, 0) << rated.output;
+  EXPECT_THAT(rated.output, HasSubstr("@resources is included")) << "or no thread can give way";
 }
 
 }  // namespace
