@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "bench/compare/core/wording.h"
+#include "bench/compare/core/machine_time.h"
 #include "bench/compare/load/usage.h"
 
 namespace grey::compare {
@@ -75,23 +75,11 @@ class RowRun {
         row_.contestants[next].rounds.push_back(measure(entrants_[next]));
       }
     }
-    warn_of_stolen_time();
+    for (const std::string& problem : disturbances_of(row_)) row_.problems.push_back(problem);
     return std::move(row_);
   }
 
  private:
-  // It does not meet all systems alike, so taking turns does not make up for it.
-  void warn_of_stolen_time() {
-    constexpr double harmless_percent = 10;
-    double most = 0;
-    for (const Contestant& contestant : row_.contestants) {
-      most = std::max(most, spread_of(contestant, measure::stolen_percent).median);
-    }
-    if (most <= harmless_percent) return;
-    row_.problems.push_back("the host took " + figure(most) +
-                            " % of a system's turns: do not trust the row's ratios");
-  }
-
   void add(const SystemKind& kind, const Programs& programs, const std::string& id_suffix,
            const std::string& name_suffix) {
     const std::string id = kind.id + id_suffix, name = kind.name + name_suffix;
@@ -140,10 +128,22 @@ class RowRun {
     return std::chrono::duration_cast<Duration>(options_.measured * plan_.time_factor);
   }
 
+  std::vector<pid_t> processes_beside(const Entrant& entrant) const {
+    std::vector<pid_t> out;
+    for (const Entrant& other : entrants_) {
+      if (&other == &entrant || other.system == nullptr) continue;
+      for (const pid_t process : other.system->processes()) out.push_back(process);
+    }
+    return out;
+  }
+
   Sample measure(Entrant& entrant) {
     if (entrant.system == nullptr) return {};
     const std::vector<pid_t> processes = entrant.system->processes();
-    Meter meter({.warm_up = options_.warm_up, .measured = turn_length(), .servers = processes});
+    Meter meter({.warm_up = options_.warm_up,
+                 .measured = turn_length(),
+                 .servers = processes,
+                 .others = processes_beside(entrant)});
     Shape shape = plan_.shape;
     shape.keys_visited = entrant.operations;
     const Status driven = entrant.system->drive(shape, meter);

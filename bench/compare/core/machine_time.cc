@@ -1,6 +1,10 @@
 #include "bench/compare/core/machine_time.h"
 
+#include <algorithm>
 #include <sstream>
+#include <utility>
+
+#include "bench/compare/core/wording.h"
 
 namespace grey::compare {
 
@@ -24,6 +28,23 @@ void add_shares(const MachineTime& before, const MachineTime& after, Sample& to)
   if (all == 0) return;
   to.measures[measure::idle_percent] = 100 * passed(&MachineTime::idle_ticks) / all;
   to.measures[measure::stolen_percent] = 100 * passed(&MachineTime::stolen_ticks) / all;
+}
+
+std::vector<std::string> disturbances_of(const Row& row) {
+  constexpr double harmless_percent = 10;
+  constexpr std::pair<const char*, const char*> takers[] = {
+      {measure::stolen_percent, "the host"}, {measure::others_percent, "the other systems"}};
+  std::vector<std::string> out;
+  for (const auto& [share, taker] : takers) {
+    double most = 0;
+    for (const Contestant& contestant : row.contestants) {
+      most = std::max(most, spread_of(contestant, share).median);
+    }
+    if (most <= harmless_percent) continue;
+    out.push_back(std::string(taker) + " took " + figure(most) +
+                  " % of a system's turns: do not trust the row's ratios");
+  }
+  return out;
 }
 
 }  // namespace grey::compare

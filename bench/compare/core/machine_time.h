@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "bench/compare/core/report.h"
 
@@ -21,5 +22,9 @@ std::optional<MachineTime> parse_machine_time(const std::string& line);
 
 /// Adds measure::idle_percent and measure::stolen_percent, if any time has passed.
 void add_shares(const MachineTime& before, const MachineTime& after, Sample& to);
+
+/// For the reader of a row, if much of some system's turns went to the host or to the other
+/// systems. That does not meet all alike, so taking turns does not make up for it.
+std::vector<std::string> disturbances_of(const Row& row);
 
 }  // namespace grey::compare

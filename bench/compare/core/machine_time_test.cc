@@ -30,5 +30,29 @@ TEST(MachineTime, WhatIsNotKnownIsNotTold) {
   }
 }
 
+/// Of an undisturbed system and one that has lost so much in each round.
+std::vector<std::string> disturbances_by(const char* share, const std::vector<double>& percents) {
+  Row row{.id = "put", .title = "", .contestants = {{"a", "A"}, {"b", "B"}}};
+  for (const double percent : percents) {
+    row.contestants[0].rounds.push_back({{{share, 0}}});
+    row.contestants[1].rounds.push_back({{{share, percent}}});
+  }
+  return disturbances_of(row);
+}
+
+TEST(MachineTime, OneDisturbedSystemSpoilsARow) {
+  const auto host = disturbances_by(measure::stolen_percent, {1, 20, 30});
+  ASSERT_EQ(host.size(), 1u);
+  EXPECT_TRUE(host[0].starts_with("the host took 20.0 %")) << host[0];
+  const auto others = disturbances_by(measure::others_percent, {11});
+  ASSERT_EQ(others.size(), 1u);
+  EXPECT_TRUE(others[0].starts_with("the other systems took 11.0 %")) << others[0];
+}
+
+TEST(MachineTime, OneDisturbedRoundDoesNot) {
+  EXPECT_TRUE(disturbances_by(measure::stolen_percent, {1, 10, 90}).empty());
+  EXPECT_TRUE(disturbances_by(measure::stolen_percent, {}).empty());
+}
+
 }  // namespace
 }  // namespace grey::compare

@@ -35,7 +35,8 @@ inline constexpr Column columns[] = {{measure::per_second, "a second"},
                                      {measure::system_calls, "system calls"},
                                      {measure::resident_mib, "memory MiB"},
                                      {measure::idle_percent, "idle %"},
-                                     {measure::stolen_percent, "stolen %"}};
+                                     {measure::stolen_percent, "stolen %"},
+                                     {measure::others_percent, "others %"}};
 
 /// And of where Grey's own time goes.
 inline constexpr Column stage_columns[] = {{measure::p50_us, "at the client, p50 µs"},

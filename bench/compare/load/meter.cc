@@ -56,12 +56,14 @@ void Meter::begin_measured(MonotonicTime now) {
   measured_from_ = now;
   phase_end_ = now + options_.measured;
   servers_time_ = processor_time(options_.servers);
+  others_time_ = processor_time(options_.others);
   own_time_ = own_processor_time();
   machine_time_ = machine_time();
 }
 
 void Meter::end_measured(MonotonicTime now) {
   const Duration servers = processor_time(options_.servers) - servers_time_;
+  const Duration others = processor_time(options_.others) - others_time_;
   const Duration own = own_processor_time() - own_time_;
   if (const auto after = machine_time(); after && machine_time_) {
     add_shares(*machine_time_, *after, sample_);
@@ -70,6 +72,8 @@ void Meter::end_measured(MonotonicTime now) {
   const double seconds = in_seconds(now - measured_from_);
   auto& measures = sample_.measures;
   measures[measure::per_second] = operations / seconds;
+  const auto processors = static_cast<double>(::sysconf(_SC_NPROCESSORS_ONLN));
+  measures[measure::others_percent] = 100 * in_seconds(others) / (processors * seconds);
   if (operations > 0) {
     if (!options_.servers.empty()) {
       measures[measure::servers_cpu_us] = microseconds(servers) / operations;

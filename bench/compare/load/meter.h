@@ -34,6 +34,7 @@ struct MeterOptions {
   Duration measured = std::chrono::seconds(2);
   Duration counted = std::chrono::milliseconds(200);  // 0: system calls are not
   std::vector<pid_t> servers = {};
+  std::vector<pid_t> others = {};  // of the systems that ought to rest meanwhile
   /// If not 0: over when so many operations have ended, whatever the time. To fill a store.
   std::uint64_t operations = 0;
 };
@@ -73,7 +74,7 @@ class Meter {
   Phase phase_ = Phase::warm_up;
   MonotonicTime phase_end_ = never;
   MonotonicTime measured_from_{};
-  Duration servers_time_{}, own_time_{};
+  Duration servers_time_{}, others_time_{}, own_time_{};
   std::optional<MachineTime> machine_time_;
   load::Histogram latency_;
   std::uint64_t untimed_ = 0;  // in the measured time
