@@ -3,7 +3,11 @@
 #include <pthread.h>
 #include <sched.h>
 
+#include <atomic>
 #include <thread>
+#include <utility>
+
+#include "bench/compare/core/report.h"
 
 namespace grey::compare {
 namespace {
@@ -11,11 +15,25 @@ namespace {
 // Interrupts take less.
 constexpr Duration pause_min = std::chrono::microseconds(100);
 
-std::vector<Duration> watch(unsigned processor, Duration length) {
+std::vector<unsigned> allowed_processors() {
+  cpu_set_t allowed;
+  if (::sched_getaffinity(0, sizeof allowed, &allowed) != 0) return {0};
+  std::vector<unsigned> out;
+  for (unsigned i = 0; i < CPU_SETSIZE; ++i) {
+    if (CPU_ISSET(i, &allowed)) out.push_back(i);
+  }
+  return out;
+}
+
+void bind_to(unsigned processor) {
   cpu_set_t only;
   CPU_ZERO(&only);
   CPU_SET(processor, &only);
   ::pthread_setaffinity_np(::pthread_self(), sizeof only, &only);
+}
+
+std::vector<Duration> watch(unsigned processor, Duration length) {
+  bind_to(processor);
   std::vector<Duration> pauses;
   const SystemClock clock;
   const MonotonicTime begin = clock.now();
@@ -30,17 +48,45 @@ std::vector<Duration> watch(unsigned processor, Duration length) {
 }  // namespace
 
 Pauses watch_processors(Duration length) {
-  const unsigned processors = std::max(1u, std::thread::hardware_concurrency());
+  const std::vector<unsigned> allowed = allowed_processors();
+  const auto processors = static_cast<unsigned>(allowed.size());
   std::vector<std::vector<Duration>> seen(processors);
   {
     std::vector<std::jthread> watchers;
     for (unsigned i = 0; i < processors; ++i) {
-      watchers.emplace_back([&seen, i, length] { seen[i] = watch(i, length); });
+      watchers.emplace_back([&, i] { seen[i] = watch(allowed[i], length); });
     }
   }
   std::vector<Duration> all;
   for (const auto& pauses : seen) all.insert(all.end(), pauses.begin(), pauses.end());
   return pauses_of(all, length * processors);
+}
+
+std::optional<double> core_to_core_ns() {
+  const std::vector<unsigned> allowed = allowed_processors();
+  if (allowed.size() < 2) return std::nullopt;
+  constexpr int trips = 500;
+  struct alignas(128) {
+    std::atomic<unsigned> holder = 0;
+  } line;
+  std::vector<double> trips_ns;
+  const auto play = [&](unsigned self) {
+    bind_to(allowed[self]);
+    const SystemClock clock;
+    MonotonicTime last = clock.now();
+    for (int trip = 0; trip < trips; ++trip) {
+      while (line.holder != self) continue;
+      if (self == 0) {
+        const MonotonicTime before = std::exchange(last, clock.now());
+        trips_ns.push_back(std::chrono::duration<double, std::nano>(last - before).count());
+      }
+      line.holder = 1 - self;
+    }
+  };
+  {
+    const std::jthread first(play, 0), second(play, 1);
+  }
+  return spread_of(std::move(trips_ns)).median;
 }
 
 }  // namespace grey::compare

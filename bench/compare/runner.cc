@@ -8,6 +8,7 @@
 
 #include "bench/compare/core/machine_time.h"
 #include "bench/compare/load/usage.h"
+#include "bench/compare/processor_watch.h"
 
 namespace grey::compare {
 
@@ -147,6 +148,7 @@ class RowRun {
     Shape shape = plan_.shape;
     shape.keys_visited = entrant.operations;
     const Status driven = entrant.system->drive(shape, meter);
+    const std::optional<double> distance_ns = core_to_core_ns();
     entrant.operations += meter.operations();
     const std::string& name = entrant.name;
     let_settle(name, *entrant.system);
@@ -160,6 +162,7 @@ class RowRun {
                               " operations failed: " + meter.first_failure());
     }
     Sample sample = meter.sample();
+    if (distance_ns) sample.measures[measure::core_to_core_ns] = *distance_ns;
     sample.measures.merge(entrant.system->own_measures());
     return sample;
   }

@@ -36,7 +36,8 @@ inline constexpr Column columns[] = {{measure::per_second, "a second"},
                                      {measure::resident_mib, "memory MiB"},
                                      {measure::idle_percent, "idle %"},
                                      {measure::stolen_percent, "stolen %"},
-                                     {measure::others_percent, "others %"}};
+                                     {measure::others_percent, "others %"},
+                                     {measure::core_to_core_ns, "core to core ns"}};
 
 /// And of where Grey's own time goes.
 inline constexpr Column stage_columns[] = {{measure::p50_us, "at the client, p50 µs"},
