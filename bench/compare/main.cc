@@ -36,6 +36,7 @@ struct Arguments {
   std::uint64_t keys = Shape().keys;
   int rounds = 5;
   double seconds = 1;
+  bool is_duet = false;
   bool with_long = false;
   bool strict = false;
 };
@@ -116,6 +117,7 @@ int run(const Arguments& arguments) {
   options.programs.etcd = fs::absolute(arguments.etcd);
   options.programs.redis = fs::absolute(arguments.redis);
   if (!arguments.before.empty()) options.before = programs_in(fs::absolute(arguments.before));
+  options.is_duet = arguments.is_duet;
   options.directory = output / "data";
   options.without = arguments.without;
   options.keys = arguments.keys;
@@ -133,6 +135,9 @@ int run(const Arguments& arguments) {
   std::snprintf(measured, sizeof measured, "%d, %g s each after %g s of warm-up", arguments.rounds,
                 arguments.seconds, in_seconds(options.warm_up));
   report.environment.emplace_back("rounds", measured);
+  if (arguments.is_duet) {
+    report.notes.emplace_back("A duet: two builds shared the machine. Throughput and latency are not those of either.");
+  }
   report.environment.emplace_back("keys", std::to_string(arguments.keys));
   report.rows = run_rows(arguments, options, build / "bench");
   show_progress("looking how often the processors are not there");
@@ -190,6 +195,10 @@ int main(int argc, char** argv) {
                  "another build folder: Grey as it is there takes turns with this one, and the "
                  "peers stay away. For whoever makes it faster")
       ->check(CLI::ExistingDirectory);
+  app.add_flag("--duet", arguments.is_duet,
+               "both builds run at the same time, and only the servers' processor time is "
+               "compared: tells a few per cent from noise")
+      ->needs("--before");
   app.add_option("--etcd", arguments.etcd, "the program, if another one than Debian's")
       ->check(CLI::ExistingFile)
       ->capture_default_str();

@@ -22,6 +22,12 @@ struct Entrant {
   std::uint64_t operations = 0;    // of its turns so far
 };
 
+/// An entrant's part of a round.
+struct Turn {
+  std::optional<Meter> meter;
+  Status driven;
+};
+
 /// Until what the last load left behind (flushes, compactions) is over: it would be in the way of
 /// the next system. False if it is not after `patience`.
 bool settle(const std::vector<pid_t>& processes, Duration patience) {
@@ -38,12 +44,13 @@ bool settle(const std::vector<pid_t>& processes, Duration patience) {
 }
 
 /// That Grey has not become slower, and takes no more processor time.
-std::vector<Target> as_good_as_before(const RowPlan& plan) {
+std::vector<Target> as_good_as_before(const RowPlan& plan, bool is_duet) {
   std::vector<Target> out;
   for (const std::string& id : plan.systems) {
     if (!find_system(id).is_grey) continue;
-    out.push_back({measure::per_second, id, id + "-before", Bound::at_least, 1});
     out.push_back({measure::servers_cpu_us, id, id + "-before", Bound::at_most, 1});
+    if (is_duet) continue;
+    out.push_back({measure::per_second, id, id + "-before", Bound::at_least, 1});
     out.push_back({measure::p99_us, id, id + "-before", Bound::at_most, 1});
   }
   return out;
@@ -54,7 +61,7 @@ class RowRun {
   RowRun(const RowPlan& plan, const RunOptions& options) : plan_(plan), options_(options) {
     row_.id = plan.id;
     row_.title = plan.title;
-    row_.targets = options.before ? as_good_as_before(plan) : plan.targets;
+    row_.targets = options.before ? as_good_as_before(plan, options.is_duet) : plan.targets;
     if (!options.before) row_.limits = plan.limits;
   }
 
@@ -65,15 +72,16 @@ class RowRun {
       add(kind, options_.programs, "", "");
       if (options_.before) add(kind, *options_.before, "-before", ", before");
     }
-    const std::size_t count = entrants_.size();
+    const std::size_t together = options_.is_duet ? 2 : 1;
+    const std::size_t count = entrants_.size() / together;
     for (int round = 0; round < options_.rounds; ++round) {
       for (std::size_t i = 0; i < count; ++i) {
-        const std::size_t next = (i + static_cast<std::size_t>(round)) % count;
+        const std::size_t next = (i + static_cast<std::size_t>(round)) % count * together;
         options_.progress(plan_.id + ": round " + std::to_string(round + 1) + " of " +
                           std::to_string(options_.rounds) + " (" +
                           std::to_string(turn_length() / milliseconds(1)) + " ms), " +
                           entrants_[next].name);
-        row_.contestants[next].rounds.push_back(measure(entrants_[next]));
+        take_turn(next, together);
       }
     }
     for (const std::string& problem : disturbances_of(row_)) row_.problems.push_back(problem);
@@ -138,22 +146,47 @@ class RowRun {
     return out;
   }
 
-  Sample measure(Entrant& entrant) {
-    if (entrant.system == nullptr) return {};
-    const std::vector<pid_t> processes = entrant.system->processes();
-    Meter meter({.warm_up = options_.warm_up,
+  /// Of so many entrants from `first` on, at the same time.
+  void take_turn(std::size_t first, std::size_t count) {
+    std::vector<Turn> turns(count);
+    {
+      std::vector<std::jthread> beside;
+      for (std::size_t i = 1; i < count; ++i) {
+        beside.emplace_back([&, i] { drive(entrants_[first + i], turns[i]); });
+      }
+      drive(entrants_[first], turns[0]);
+    }
+    for (std::size_t i = 0; i < count; ++i) {
+      Sample sample = end_turn(entrants_[first + i], turns[i]);
+      if (count > 1) {  // these are not of one alone
+        for (const char* name : {measure::generator_cpu_us, measure::system_calls, measure::others_percent}) {
+          sample.measures.erase(name);
+        }
+      }
+      row_.contestants[first + i].rounds.push_back(std::move(sample));
+    }
+  }
+
+  void drive(const Entrant& entrant, Turn& turn) const {
+    if (entrant.system == nullptr) return;
+    turn.meter.emplace(MeterOptions{.warm_up = options_.warm_up,
                  .measured = turn_length(),
-                 .servers = processes,
+                 .servers = entrant.system->processes(),
                  .others = processes_beside(entrant)});
     Shape shape = plan_.shape;
     shape.keys_visited = entrant.operations;
-    const Status driven = entrant.system->drive(shape, meter);
+    turn.driven = entrant.system->drive(shape, *turn.meter);
+  }
+
+  Sample end_turn(Entrant& entrant, const Turn& turn) {
+    if (!turn.meter) return {};
+    const Meter& meter = *turn.meter;
     const std::optional<double> distance_ns = core_to_core_ns();
     entrant.operations += meter.operations();
     const std::string& name = entrant.name;
     let_settle(name, *entrant.system);
-    if (!driven) {
-      row_.problems.push_back(name + ": " + driven.error().message());
+    if (!turn.driven) {
+      row_.problems.push_back(name + ": " + turn.driven.error().message());
       entrant.system.reset();
       return {};
     }

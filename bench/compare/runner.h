@@ -15,6 +15,9 @@ struct RunOptions {
   std::optional<Programs> before = {};    // an earlier build's: only Grey takes part then, and it
   std::string directory;                  // of data and logs; each row empties it
   std::vector<std::string> without = {};  // systems
+  /// With `before`: both builds have their turn at the same time, so that whatever the host does
+  /// meets them alike (Bulej et al., "Duet benchmarking", ICPE 2020). Only processor time counts.
+  bool is_duet = false;
   std::uint64_t keys = Shape().keys;
   int rounds = 5;
   Duration warm_up = std::chrono::milliseconds(500);
