@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cstdint>
+#include <future>
 #include <optional>
 
 namespace grey::storage {
@@ -38,15 +39,22 @@ std::optional<SchedulerAttributes> own_attributes() {
 
 }  // namespace
 
-void give_way(ProcessorShare share) {
+bool give_way(ProcessorShare share) {
+  bool is_allowed = true;
   if (share == ProcessorShare::third) {
     const int usual = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::getpid()));
-    ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), usual + niceness_for_a_third);
+    is_allowed = ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()),
+                               usual + niceness_for_a_third) == 0;
   }
   if (auto own = own_attributes(); own && own->runtime_ns < long_slice_ns) {
     own->runtime_ns = long_slice_ns;
-    ::syscall(SYS_sched_setattr, 0, &*own, 0);
+    if (::syscall(SYS_sched_setattr, 0, &*own, 0) != 0) is_allowed = false;
   }
+  return is_allowed;
+}
+
+bool can_give_way() {
+  return std::async(std::launch::async, give_way, ProcessorShare::third).get();
 }
 
 Duration scheduler_slice() {

@@ -19,8 +19,11 @@ namespace grey::storage {
 enum class ProcessorShare { equal, third };
 
 /// For the calling thread, for good; calling it again changes nothing. What the kernel does not
-/// know or allow is left out, which costs only speed.
-void give_way(ProcessorShare share);
+/// know or allow is left out, which costs only speed. False if it has refused something.
+bool give_way(ProcessorShare share);
+
+/// Whether the kernel lets this process's threads do that; it is tried on a new one.
+bool can_give_way();
 
 /// The calling thread's slice; zero if the kernel does not tell.
 Duration scheduler_slice();

@@ -11,6 +11,7 @@
 #include "storage/rocksdb/committer.h"
 #include "storage/rocksdb/file_scrubber.h"
 #include "storage/rocksdb/file_watch.h"
+#include "storage/rocksdb/giving_way.h"
 #include "storage/rocksdb/kept_files.h"
 #include "storage/rocksdb/large_puts.h"
 #include "storage/rocksdb/opening.h"
@@ -228,6 +229,11 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
                                                            const RocksDbOptions& options,
                                                            transport::Executor& executor) {
   try {
+    if (options.on_note && !can_give_way()) {
+      options.on_note(
+          "compactions cannot give way to clients: allow the system calls setpriority and "
+          "sched_setattr");
+    }
     auto parts = std::make_unique<Parts>();
     auto mailbox = std::make_shared<Mailbox>(executor);
     parts->environment = make_environment(options, parts->health);

@@ -72,8 +72,8 @@ struct RocksDbOptions {
   /// Called there, too, with each file that is found to be damaged (storage_corrupt: open the
   /// database anew by way of damaged_tables.h) or not to be readable (storage_io).
   std::function<void(const Error&)> on_bad_file = {};
-  /// Gets RocksDB's warnings, a line each. Called on any thread, with RocksDB's locks held, until
-  /// the engine is gone: it must not wait for a device, nor call the engine.
+  /// Gets RocksDB's and the engine's warnings, a line each. Called on any thread, with RocksDB's
+  /// locks held, until the engine is gone: it must not wait for a device, nor call the engine.
   std::function<void(std::string_view)> on_note = {};
   /// The file system underneath; null for the machine's. Tests inject faults here.
   std::shared_ptr<rocksdb::FileSystem> file_system = {};

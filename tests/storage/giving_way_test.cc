@@ -3,10 +3,16 @@
 #include <gtest/gtest.h>
 #include <sched.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 #include <thread>
+
+#include "tests/storage/rocksdb_fixture.h"
+#include "transport/select/testing/deny_system_call.h"
 
 namespace grey::storage {
 namespace {
@@ -59,6 +65,48 @@ TEST(GivingWay, TheOperatorsPolicyStays) {
     });
     EXPECT_EQ(standing.policy, policy);
   }
+}
+
+class GivingWayInTheEngine : public RocksDbFixture {
+ protected:
+  bool complains_when_opened() {
+    const auto complains = std::make_shared<std::atomic<bool>>(false);
+    options_.on_note = [complains](std::string_view line) {
+      if (line.contains("cannot give way")) *complains = true;
+    };
+    open();
+    engine_.reset();
+    return *complains;
+  }
+  static bool has_thread(std::string_view name, int niceness) {
+    for (const auto& task : std::filesystem::directory_iterator("/proc/self/task")) {
+      std::string its_name;
+      std::ifstream(task.path() / "comm") >> its_name;
+      const auto id = static_cast<id_t>(std::stoul(task.path().filename()));
+      if (its_name.starts_with(name) && ::getpriority(PRIO_PROCESS, id) == niceness) return true;
+    }
+    return false;
+  }
+};
+
+TEST_F(GivingWayInTheEngine, ARefusalOfTheKernelIsTold) {
+  EXPECT_FALSE(complains_when_opened());
+  for (const int call : {SYS_setpriority, SYS_sched_setattr}) {
+    std::thread([&] {
+      ASSERT_TRUE(transport::testing::deny_system_call(call, EPERM));
+      EXPECT_TRUE(complains_when_opened()) << call;
+    }).join();
+  }
+}
+
+TEST_F(GivingWayInTheEngine, TheThreadThatCompactsBecomesNicer) {
+  const int nicer = std::min(Standing().niceness + 5, 19);
+  // Each start leaves a table, and six are merged.
+  for (int start = 0; start < 100 && !has_thread("rocksdb:low", nicer); ++start) {
+    ASSERT_EQ(commit(0), ErrorCode::ok);
+    ASSERT_EQ(reopening(), ErrorCode::ok);
+  }
+  EXPECT_TRUE(has_thread("rocksdb:low", nicer));
 }
 
 }  // namespace
