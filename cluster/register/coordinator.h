@@ -10,7 +10,6 @@
 #include <list>
 #include <memory>
 #include <optional>
-#include <queue>
 #include <tuple>
 #include <vector>
 
@@ -25,6 +24,7 @@
 #include "cluster/register/operation.h"
 #include "cluster/register/patience.h"
 #include "cluster/register/range_map.h"
+#include "cluster/register/timer_queue.h"
 
 namespace grey::cluster {
 
@@ -340,7 +340,7 @@ class Coordinator final : private BallotSource {
   // Patience has ended with this node's own replica, and it has not answered anything since. It
   // gets all writes at once, so it shows by itself when its disk is back.
   bool own_is_late_ = false;
-  std::priority_queue<Timer> timers_;
+  TimerQueue<Timer> timers_;
   CoordinatorCounters counters_;
   std::size_t reply_value_bytes_ = 0;  // of all that are running
   std::size_t operation_bytes_ = 0;

@@ -58,14 +58,14 @@ void Coordinator::watch(OperationHandle handle, Running& running) {
 void Coordinator::set_timer(const Timer& timer) {
   timers_.push(timer);
   if (timers_.size() < std::max(timers_kept_min, 8 * (operations_.size() + ranges_.size()))) return;
-  std::vector<Timer> live;
+  TimerQueue<Timer> live;
   operations_.for_each([&live](OperationHandle handle, const Running& running) {
-    if (running.timer_at != never) live.push_back({running.timer_at, handle, false});
+    if (running.timer_at != never) live.push({running.timer_at, handle, false});
   });
   for (const auto& [token, home] : ranges_) {
-    if (home.state == HomeRange::State::acquiring) live.push_back({home.due, token, true});
+    if (home.state == HomeRange::State::acquiring) live.push({home.due, token, true});
   }
-  timers_ = std::priority_queue<Timer>(std::less<Timer>(), std::move(live));
+  timers_ = std::move(live);
 }
 
 MonotonicTime Coordinator::next_deadline() const {
