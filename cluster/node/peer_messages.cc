@@ -42,13 +42,11 @@ char* put_ballot(char* to, const Ballot& ballot) noexcept {
   return to + ballot_size_bytes;
 }
 
-Ballot read_ballot(Reader& in) {
-  Ballot ballot;
+void read_ballot(Reader& in, Ballot& ballot) {
   ByteView raw = in.read_bin_exactly(ballot_size_bytes);
   if (in.ok() && (!take_ballot(raw, ballot) || ballot.round >= peer_round_end)) {
     in.reject();
   }
-  return ballot;
 }
 
 std::uint32_t fields_of(const Record& record) noexcept {
@@ -76,35 +74,30 @@ void append(Bytes& out, std::size_t size_max, Put put) {
 }
 
 /// `has_expiry`: the array in which the record stands goes on behind its five elements.
-Record read_record(Reader& in, bool has_expiry) {
-  Record record;
-  record.ballot = read_ballot(in);
+void read_record(Reader& in, bool has_expiry, Record& record) {
+  read_ballot(in, record.ballot);
   record.kind = static_cast<RecordKind>(in.read_uint(2));
-  if (!in.try_nil()) record.base = read_ballot(in);
+  if (!in.try_nil()) read_ballot(in, record.base.emplace());
   const ByteView raw = in.read_bin_exactly(16);
   record.operation.sequence = in.read_uint();
   if (has_expiry) record.expires_at_ms = in.read_uint();
   if (!record.has_value() && record.expires_at_ms != 0) in.reject();
-  if (!in.ok()) return record;
+  if (!in.ok()) return;
   record.operation.client = {load_be<std::uint64_t>(raw.data()),
                              load_be<std::uint64_t>(raw.data() + 8)};
   if (record.base && *record.base >= record.ballot) in.reject();
-  return record;
 }
 
-KeyName read_key(Reader& in, const protocol::DataLimits& limits) {
-  KeyName name;
+void read_key(Reader& in, const protocol::DataLimits& limits, KeyName& name) {
   const ByteView packed = in.read_bin();
-  if (!in.ok()) return name;
+  if (!in.ok()) return;
   const std::size_t tenant_size = packed.empty() ? 0 : static_cast<unsigned char>(packed[0]);
   if (tenant_size > protocol::limit::tenant_bytes || packed.size() < 2 + tenant_size ||
       packed.size() > 1 + tenant_size + limits.key_bytes_max) {
-    in.reject();
-    return name;
+    return in.reject();
   }
-  name.packed = ShortBytes(packed);
-  name.token = token_of(name.tenant(), name.key());
-  return name;
+  packed.copy(name.packed.overwrite(packed.size()), packed.size());
+  name.token = token_of(packed.substr(1, tenant_size), packed.substr(1 + tenant_size));
 }
 
 }  // namespace
@@ -147,53 +140,59 @@ SharedBytes encode_peer_request(const ReplicaRequest& request, Bytes& head) {
 Result<ReplicaRequest> decode_peer_request(std::uint32_t method, ByteView body,
                                            const protocol::DataLimits& limits,
                                            const SharedBytes& chunked) {
+  ReplicaRequest request;
+  const ErrorCode bad = decode_peer_request_into(request, method, body, limits, chunked);
+  if (bad == ErrorCode::ok) return request;
+  return fail(bad, bad == ErrorCode::bad_request ? "malformed replica request" : "");
+}
+
+ErrorCode decode_peer_request_into(ReplicaRequest& request, std::uint32_t method, ByteView body,
+                                   const protocol::DataLimits& limits, const SharedBytes& chunked) {
   Reader in(body, limits_of_body);
   const bool has_value = method == peer_method::accept || method == peer_method::learn;
   const bool of_range = method == peer_method::prepare_range || method == peer_method::raise_floor;
   std::uint32_t known = has_value ? 3 + record_fields : of_range ? 3 : 4;
   const std::uint32_t parts = in.read_array_at_least(has_value ? 2 : 1);
   const std::uint32_t fields = in.read_array_at_least(known);
-  ReplicaRequest request;
   request.epoch = in.read_uint();
   request.range = in.read_uint();
-  if (!of_range) request.key = read_key(in, limits);
+  if (!of_range) read_key(in, limits, request.key);
   switch (method) {
     case peer_method::read:
       request.body = ReadRequest{in.read_bool()};
       break;
-    case peer_method::prepare:
-      request.body = PrepareRequest{read_ballot(in), fields == known || in.read_bool()};
+    case peer_method::prepare: {
+      auto& prepare = request.body.emplace<PrepareRequest>();
+      read_ballot(in, prepare.ballot);
+      prepare.want_value = fields == known || in.read_bool();
       if (fields > known) ++known;
       break;
+    }
     case peer_method::prepare_range:
-      request.body = PrepareRangeRequest{read_ballot(in)};
+      read_ballot(in, request.body.emplace<PrepareRangeRequest>().ballot);
       break;
     case peer_method::raise_floor:
-      request.body = RaiseFloorRequest{read_ballot(in)};
+      read_ballot(in, request.body.emplace<RaiseFloorRequest>().floor);
       break;
     case peer_method::accept:
     case peer_method::learn: {
-      Record record = read_record(in, fields > known);
+      Record& record = method == peer_method::accept ? request.body.emplace<AcceptRequest>().record
+                                                     : request.body.emplace<LearnRequest>().record;
+      read_record(in, fields > known, record);
       in.skip_rest(fields, known + 1);
       const ByteView value = in.read_bin(limits.value_bytes_max);
       if (record.kind == RecordKind::absent || (!record.has_value() && !value.empty())) {
         in.reject();
       }
       if (in.ok() && record.has_value()) record.value = SharedBytes::keep(value, chunked);
-      if (method == peer_method::accept) {
-        request.body = AcceptRequest{std::move(record)};
-      } else {
-        request.body = LearnRequest{std::move(record)};
-      }
       break;
     }
     default:
-      return fail(ErrorCode::unknown_method);
+      return ErrorCode::unknown_method;
   }
   if (!has_value) in.skip_rest(fields, known);
   in.skip_rest(parts, has_value ? 2 : 1);
-  if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_request, "malformed replica request");
-  return request;
+  return in.ok() && in.at_end() ? ErrorCode::ok : ErrorCode::bad_request;
 }
 
 SharedBytes encode_peer_reply(const ReplicaReply& reply, Bytes& head) {
@@ -223,37 +222,39 @@ void encode_plain_vote(const ReplicaReply& reply, Bytes& head) {
   });
 }
 
-Result<ReplicaReply> decode_peer_reply(ByteView body, const SharedBytes& chunked) {
-  Reader in(body, limits_of_body);
+static void read_reply(Reader& in, const SharedBytes& chunked, ReplicaReply& reply) {
   const std::uint32_t parts = in.read_array_at_least(1);
-  ReplicaReply reply;
   if (parts == 1) {
     reply.error = static_cast<ErrorCode>(in.read_uint(~std::uint16_t{0}));
     if (reply.error == ErrorCode::ok) in.reject();
-    if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_envelope, "malformed refusal");
-    return reply;
+    return;
   }
   if (in.try_nil()) {
     reply.epoch = in.read_uint();
     reply.granted = true;
     in.skip_rest(parts, 2);
-    if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_envelope, "malformed vote");
-    return reply;
+    return;
   }
   const std::uint32_t fields = in.read_array_at_least(6 + record_fields);
   reply.epoch = in.read_uint();
   reply.granted = in.read_bool();
-  reply.range_promise = read_ballot(in);
-  reply.key_promise = read_ballot(in);
-  reply.purge_floor = read_ballot(in);
+  read_ballot(in, reply.range_promise);
+  read_ballot(in, reply.key_promise);
+  read_ballot(in, reply.purge_floor);
   reply.value_included = in.read_bool();
-  reply.record = read_record(in, fields > 6 + record_fields);
+  read_record(in, fields > 6 + record_fields, reply.record);
   in.skip_rest(fields, 6 + record_fields + 1);
   const ByteView value = in.read_bin();
   if (!reply.record.has_value() && !value.empty()) in.reject();
   in.skip_rest(parts, 2);
-  if (!in.ok() || !in.at_end()) return fail(ErrorCode::bad_envelope, "malformed replica reply");
-  if (!value.empty()) reply.record.value = SharedBytes::keep(value, chunked);
+  if (in.ok() && !value.empty()) reply.record.value = SharedBytes::keep(value, chunked);
+}
+
+Result<ReplicaReply> decode_peer_reply(ByteView body, const SharedBytes& chunked) {
+  Reader in(body, limits_of_body);
+  Result<ReplicaReply> reply;  // the only thing returned, so that it is read where it stays
+  read_reply(in, chunked, *reply);
+  if (!in.ok() || !in.at_end()) reply = fail(ErrorCode::bad_envelope, "malformed replica reply");
   return reply;
 }
 

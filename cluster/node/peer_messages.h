@@ -55,6 +55,11 @@ void encode_plain_vote(const ReplicaReply& reply, Bytes& head);
 Result<ReplicaRequest> decode_peer_request(std::uint32_t method, ByteView body,
                                            const protocol::DataLimits& limits,
                                            const SharedBytes& chunked = {});
+/// The same into a new `request` where it is to stay: to move one costs as much as to read it.
+/// After a failure it has anything.
+ErrorCode decode_peer_request_into(ReplicaRequest& request, std::uint32_t method, ByteView body,
+                                   const protocol::DataLimits& limits,
+                                   const SharedBytes& chunked = {});
 /// Fails with bad_envelope for anything malformed.
 Result<ReplicaReply> decode_peer_reply(ByteView body, const SharedBytes& chunked = {});
 

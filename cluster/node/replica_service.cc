@@ -45,17 +45,18 @@ void ReplicaService::on_group(const rpc::IncomingRequest& group, rpc::Responder 
   };
   GroupReader messages(group.body);
   for (std::uint32_t number = 0; const auto next = messages.next(); ++number) {
-    auto request = decode_peer_request(next->number, next->message, limits_);
+    numbers_[requests_.size()] = number;
+    ReplicaRequest& request = requests_.emplace_back();
+    const ErrorCode bad = decode_peer_request_into(request, next->number, next->message, limits_);
     answers->expect();
     // Values would add up beyond what a group's answer has room for.
-    if (!request || wants_value(*request)) {
+    if (bad != ErrorCode::ok || wants_value(request)) {
+      requests_.pop_back();
       ReplicaReply refusal;
-      refusal.error = request ? ErrorCode::bad_request : request.error().code;
+      refusal.error = bad == ErrorCode::ok ? ErrorCode::bad_request : bad;
       answers->add(number, refusal);
       continue;
     }
-    numbers_[requests_.size()] = number;
-    requests_.push_back(*std::move(request));
     if (requests_.size() == numbers_.size()) serve();
   }
   serve();

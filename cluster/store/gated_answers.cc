@@ -18,9 +18,9 @@ void GatedAnswers::add(BatchNumber batch, ReplicaReply&& answer, ReplyCallback&&
   // Mostly in order; an answer about an older change goes before those about newer ones.
   auto place = answers_.end();
   while (place != first() && std::prev(place)->batch > batch) --place;
-  Kept& kept = *answers_.insert(
-      place, {batch, now, std::move(reply), nullptr, answer.epoch, answer.range_promise,
-              answer.key_promise.sequence, answer.purge_floor});
+  Kept& kept =
+      *answers_.emplace(place, batch, now, std::move(reply), nullptr, answer.epoch,
+                        answer.range_promise, answer.key_promise.sequence, answer.purge_floor);
   if (!is_plain_vote(answer)) kept.whole = std::make_unique<ReplicaReply>(std::move(answer));
 }
 
