@@ -37,8 +37,9 @@ template <typename T>
 using Result = std::expected<T, Error>;
 using Status = Result<void>;
 
-/// `return fail(ErrorCode::bad_crc, "...")` from any function that returns Result<T>.
-inline std::unexpected<Error> fail(ErrorCode code, std::string detail = {}) {
+/// `return fail(ErrorCode::bad_crc, "...")` from any function that returns Result<T>. Cold, so
+/// that the code which words an error lies apart from the code that runs.
+[[gnu::cold]] inline std::unexpected<Error> fail(ErrorCode code, std::string detail = {}) {
   return std::unexpected<Error>(Error{code, std::move(detail)});
 }
 

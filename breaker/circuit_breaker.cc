@@ -1,6 +1,7 @@
 #include "breaker/circuit_breaker.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/check.h"
 
@@ -89,7 +90,9 @@ std::int64_t CircuitBreaker::slice(MonotonicTime now) const noexcept {
 }
 
 void CircuitBreaker::count(bool failure, MonotonicTime now) {
-  const std::int64_t number = slice(now);
+  // Results come by the dozen with one reading of the clock, and a division is slow.
+  if (std::exchange(counted_at_, now) != now) counted_slice_ = slice(now);
+  const std::int64_t number = counted_slice_;
   Bucket& bucket = buckets_[static_cast<std::size_t>(number % bucket_count)];
   if (bucket.number != number) bucket = {number, 0, 0};
   ++bucket.calls;

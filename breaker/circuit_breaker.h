@@ -95,6 +95,8 @@ class CircuitBreaker {
   BreakerOptions options_;
   BreakerState state_ = BreakerState::closed;
   std::uint64_t generation_ = 1;
+  MonotonicTime counted_at_{};
+  std::int64_t counted_slice_ = 0;  // of that time
   std::array<Bucket, bucket_count> buckets_;
   MonotonicTime open_until_{};
   Duration open_next_;  // before jitter

@@ -19,12 +19,6 @@ bool within(Credit part, Credit whole) {
 
 }  // namespace
 
-void SendWindow::consume(std::uint64_t bytes) noexcept {
-  GREY_CHECK(can_send(bytes));
-  spent_.bytes += bytes;
-  spent_.messages += 1;
-}
-
 Status SendWindow::on_grant(Credit totals) {
   if (!within(granted_, totals)) {
     return fail(ErrorCode::bad_credit,
@@ -47,29 +41,11 @@ ReceiveWindow::ReceiveWindow(Credit window) noexcept : window_(window), granted_
   GREY_CHECK(within(window, {credit_total_max / 2, credit_total_max / 2}));
 }
 
-Status ReceiveWindow::on_received(std::uint64_t bytes) {
-  // Compared by subtraction: `received + bytes` could wrap.
-  if (bytes > granted_.bytes - received_.bytes || granted_.messages == received_.messages) {
-    return fail(
-        ErrorCode::credit_violation,
-        "a message of " + std::to_string(bytes) + " bytes with credit for " +
-            describe({granted_.bytes - received_.bytes, granted_.messages - received_.messages}));
-  }
-  received_.bytes += bytes;
-  received_.messages += 1;
-  return {};
-}
-
-void ReceiveWindow::release(std::uint64_t bytes, std::uint64_t messages) noexcept {
-  GREY_CHECK(within({bytes, messages}, unreleased()));
-  released_.bytes += bytes;
-  released_.messages += messages;
-}
-
-bool ReceiveWindow::grant_due() const noexcept {
-  const Credit due = withheld();
-  const auto half = [](std::uint64_t whole) { return std::max<std::uint64_t>(1, whole / 2); };
-  return due.bytes >= half(window_.bytes) || due.messages >= half(window_.messages);
+Status ReceiveWindow::refuse(std::uint64_t bytes) const {
+  return fail(
+      ErrorCode::credit_violation,
+      "a message of " + std::to_string(bytes) + " bytes with credit for " +
+          describe({granted_.bytes - received_.bytes, granted_.messages - received_.messages}));
 }
 
 Credit ReceiveWindow::grant() noexcept {

@@ -13,8 +13,10 @@
 //   for ever: cut them into chunks.
 // Pure values; not thread-safe.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 
+#include "base/check.h"
 #include "base/error.h"
 
 namespace grey::flowcontrol {
@@ -97,10 +99,42 @@ class ReceiveWindow {
   void check_invariants() const noexcept;
 
  private:
+  [[gnu::cold]] Status refuse(std::uint64_t bytes) const;
+
   Credit window_;
   Credit granted_;
   Credit received_;
   Credit released_;
 };
+
+// Inline: every message passes these.
+
+inline void SendWindow::consume(std::uint64_t bytes) noexcept {
+  GREY_CHECK(can_send(bytes));
+  spent_.bytes += bytes;
+  spent_.messages += 1;
+}
+
+inline Status ReceiveWindow::on_received(std::uint64_t bytes) {
+  // Compared by subtraction: `received + bytes` could wrap.
+  if (bytes > granted_.bytes - received_.bytes || granted_.messages == received_.messages) {
+    return refuse(bytes);
+  }
+  received_.bytes += bytes;
+  received_.messages += 1;
+  return {};
+}
+
+inline void ReceiveWindow::release(std::uint64_t bytes, std::uint64_t messages) noexcept {
+  GREY_CHECK(bytes <= unreleased().bytes && messages <= unreleased().messages);
+  released_.bytes += bytes;
+  released_.messages += messages;
+}
+
+inline bool ReceiveWindow::grant_due() const noexcept {
+  const Credit due = withheld();
+  const auto half = [](std::uint64_t whole) { return std::max<std::uint64_t>(1, whole / 2); };
+  return due.bytes >= half(window_.bytes) || due.messages >= half(window_.messages);
+}
 
 }  // namespace grey::flowcontrol

@@ -41,10 +41,12 @@ class Reader {
       pass(1);
       return tag;
     }
-    if ((tag & 0xfc) != 0xcc || left() <= sizeof max) return read_any_uint(max);
+    if ((tag & 0xfc) != 0xcc || left() <= sizeof max) [[unlikely]]
+      return read_any_uint(max);
     const std::size_t width = std::size_t{1} << (tag & 3);
     const std::uint64_t value = load_be<std::uint64_t>(at_ + 1) >> (64 - 8 * width);
-    if (value > max) return read_any_uint(max);
+    if (value > max) [[unlikely]]
+      return read_any_uint(max);
     pass(1 + width);
     return value;
   }
@@ -57,15 +59,18 @@ class Reader {
     size_max = std::min<std::size_t>(size_max, limits_.str_bytes_max);
     const unsigned char tag = peek();
     const std::size_t size = tag & 0x1f;
-    if ((tag & 0xe0) != 0xa0 || size >= left() || size > size_max) return read_any_str(size_max);
+    if ((tag & 0xe0) != 0xa0 || size >= left() || size > size_max) [[unlikely]]
+      return read_any_str(size_max);
     pass(1 + size);
     return {at_ - size, size};
   }
   ByteView read_bin(std::size_t size_max = ~std::size_t{0}) noexcept {
     size_max = std::min<std::size_t>(size_max, limits_.bin_bytes_max);
-    if (peek() != 0xc4 || left() < 2) return read_any_bin(size_max);
+    if (peek() != 0xc4 || left() < 2) [[unlikely]]
+      return read_any_bin(size_max);
     const std::size_t size = static_cast<unsigned char>(at_[1]);
-    if (2 + size > left() || size > size_max) return read_any_bin(size_max);
+    if (2 + size > left() || size > size_max) [[unlikely]]
+      return read_any_bin(size_max);
     pass(2 + size);
     return {at_ - size, size};
   }
@@ -81,7 +86,8 @@ class Reader {
   std::uint32_t read_array() noexcept {
     const unsigned char tag = peek();
     const std::uint32_t count = tag & 0x0f;
-    if ((tag & 0xf0) != 0x90 || count >= left()) return read_any_array();
+    if ((tag & 0xf0) != 0x90 || count >= left()) [[unlikely]]
+      return read_any_array();
     pass(1);
     return count;
   }
