@@ -93,7 +93,7 @@ std::size_t stored_group_bytes(std::size_t data_bytes) noexcept {
 void store_group(const JournalGroup& group, std::uint64_t at, char* into) {
   char* const end = into + stored_group_bytes(group.data.size());
   ByteView rest = group.data;
-  for (char* sector = into; sector != end; sector += sector_bytes, at += sector_bytes) {
+  for (char* sector = into; sector != end; sector += sector_bytes) {
     char* content = sector + sector_head_bytes;
     if (sector == into) {
       store_be(content, group.oldest_needed);
@@ -107,6 +107,9 @@ void store_group(const JournalGroup& group, std::uint64_t at, char* into) {
     std::memset(content + size, 0, room - size);
     rest.remove_prefix(size);
     store_be(sector + number_at, group.number);
+  }
+  // Afterwards: to read what has just been stored, in other pieces, waits until the cache has it.
+  for (char* sector = into; sector != end; sector += sector_bytes, at += sector_bytes) {
     store_be(sector, sum_of_sector(sector, at));
   }
 }

@@ -125,13 +125,17 @@ char* store_head(char* to, const Record& record) {
 
 }  // namespace
 
-Bytes encode_record(const Record& record, std::size_t room) {
+void assign_record(Bytes& out, const Record& record, std::size_t room) {
   const ByteView value = record.value.view();
-  Bytes out;
   char* const begin = resize_for_overwrite(out, room + record_head_bytes_max + value.size());
   std::fill_n(begin, room, '\0');
   char* const head_end = store_head(begin + room, record);
   out.resize(static_cast<std::size_t>(head_end + value.copy(head_end, value.size()) - begin));
+}
+
+Bytes encode_record(const Record& record, std::size_t room) {
+  Bytes out;
+  assign_record(out, record, room);
   return out;
 }
 

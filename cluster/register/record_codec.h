@@ -30,6 +30,8 @@ inline std::uint16_t version_of(const Record& record) noexcept {
 /// A tombstone or value record, in version_of(record). The promise is not in it: accepting at a
 /// ballot promises it.
 Bytes encode_record(const Record& record, std::size_t room = 0);
+/// The same in place of what `out` has, in its memory.
+void assign_record(Bytes& out, const Record& record, std::size_t room);
 /// The same without the value, which comes last.
 Bytes encode_record_head(const Record& record, std::size_t room = 0);
 /// Fails with storage_corrupt for anything that encode_record() does not write in that version.

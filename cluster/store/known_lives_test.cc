@@ -25,7 +25,7 @@ class KnownLivesTest : public ::testing::Test {
   void apply(const storage::WriteBatch& batch) {
     for (const auto& change : batch.changes()) {
       disk_.erase(Bytes(change.key));
-      if (change.value) disk_[Bytes(change.key)] = *change.value;
+      if (change.value) disk_[Bytes(change.key)] = change.value->joined();
     }
   }
 

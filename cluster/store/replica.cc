@@ -226,9 +226,9 @@ void Replica::write_promise(Entry& entry) {
 
 void Replica::write_record(Entry& entry, bool created, RangeToken range) {
   assign_record_storage_key(record_key_, entry.key);
-  auto [value, digest] = seal_record(entry.key, record_key_, entry.state.accepted);
+  const Digest digest =
+      put_sealed(open_batch_, entry.key, record_key_, entry.state.accepted, sealed_);
   leaves_.change(range, entry.key, std::exchange(entry.digest, digest), digest);
-  open_batch_.put(record_key_, std::move(value));
   if (created) open_batch_.put(index_storage_key(entry.key), {});
   if (entry.state.accepted.kind == RecordKind::tombstone) {
     open_batch_.put(tombstone_storage_key(entry.key), {});

@@ -292,7 +292,7 @@ class Replica {
   std::size_t old_bytes_ = 0;
 
   storage::WriteBatch open_batch_;
-  Bytes record_key_;  // scratch
+  Bytes record_key_, sealed_;  // scratch
   bool flush_posted_ = false;
   BatchNumber open_number_ = 1;     // the batch being filled
   BatchNumber durable_number_ = 0;  // all up to here are on stable storage

@@ -1,6 +1,8 @@
 // Values that go to the engine on a way of their own.
+#include "cluster/register/record_codec.h"
 #include "cluster/store/stored_record.h"
 #include "cluster/store/testing/replica_fixture.h"
+#include "storage/record_frame.h"
 
 namespace grey::cluster {
 namespace {
@@ -92,7 +94,8 @@ TEST(LargeRecord, IsSealedAsAnyOther) {
   for (const std::uint64_t expires_at_ms : {0, 5}) {
     record.expires_at_ms = expires_at_ms;
     auto [large, large_digest] = seal_large_record(name, key, record);
-    const auto [sealed, digest] = seal_record(name, key, record);
+    const Digest digest = record_digest(name, record);
+    const Bytes sealed = storage::seal_record(version_of(record), key, encode_record(record));
     EXPECT_TRUE(std::move(large).joined() == sealed);
     EXPECT_EQ(large_digest, digest);
   }

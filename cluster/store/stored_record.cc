@@ -14,13 +14,21 @@ Result<StoredRecord> open_stored(const KeyName& name, ByteView stored, const Sha
                       record_digest(name.packed, opened->payload, opened->version)};
 }
 
-std::pair<Bytes, Digest> seal_record(const KeyName& name, ByteView key, const Record& record) {
+Digest put_sealed(storage::WriteBatch& batch, const KeyName& name, ByteView key,
+                  const Record& record, Bytes& scratch) {
+  constexpr std::size_t copied_bytes_max = 1024;  // a checksum over two parts is dear to begin
+  if (record.value.size() > copied_bytes_max) {
+    const auto [sealed, digest] = seal_large_record(name, key, record);
+    batch.put(key, sealed.head, sealed.rest);
+    return digest;
+  }
   constexpr std::size_t room = storage::record_frame_bytes;
-  Bytes sealed = encode_record(record, room);
+  assign_record(scratch, record, room);
   const Digest digest =
-      record_digest(name.packed, ByteView(sealed).substr(room), version_of(record));
-  storage::seal_record_in_place(version_of(record), key, sealed);
-  return {std::move(sealed), digest};
+      record_digest(name.packed, ByteView(scratch).substr(room), version_of(record));
+  storage::seal_record_in_place(version_of(record), key, scratch);
+  batch.put(key, scratch, {});
+  return digest;
 }
 
 std::pair<storage::LargeValue, Digest> seal_large_record(const KeyName& name, ByteView key,

@@ -21,9 +21,11 @@ struct StoredRecord {
 Result<StoredRecord> open_stored(const KeyName& name, ByteView stored,
                                  const SharedBytes& whole = {});
 
-/// The stored form of a record under its engine key, and its digest.
-std::pair<Bytes, Digest> seal_record(const KeyName& name, ByteView key, const Record& record);
-/// The same without a copy of the value.
+/// Puts the record into `batch`, under its engine key, and returns its digest. `scratch` is only
+/// there for its memory.
+Digest put_sealed(storage::WriteBatch& batch, const KeyName& name, ByteView key,
+                  const Record& record, Bytes& scratch);
+/// The stored form without a copy of the value, and the digest.
 std::pair<storage::LargeValue, Digest> seal_large_record(const KeyName& name, ByteView key,
                                                          const Record& record);
 

@@ -18,7 +18,7 @@ std::size_t VersionedMap::charge(const Map::value_type& entry) {
 void VersionedMap::apply(const WriteBatch& batch, Sequence sequence) {
   GREY_CHECK(sequence > floor_ && (journal_.empty() || sequence > journal_.back().sequence));
   for (const auto& change : batch.changes()) {
-    std::optional<Bytes> value(change.value);
+    std::optional<Bytes> value = change.value.transform(&WriteBatch::Value::joined);
     auto where = map_.lower_bound(change.key);
     if (where == map_.end() || where->first != change.key) {
       where = map_.try_emplace(where, Bytes(change.key));

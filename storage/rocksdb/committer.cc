@@ -25,6 +25,14 @@ std::size_t charge(const WriteBatch& batch) {
   return entry_bytes + batch.changes().size() * change_bytes + batch.size_bytes();
 }
 
+rocksdb::Status add_to(rocksdb::WriteBatch& batch, const WriteBatch::Change& change) {
+  const rocksdb::Slice key(change.key);
+  if (!change.value) return batch.Delete(key);
+  if (change.value->rest.empty()) return batch.Put(key, change.value->head);
+  const rocksdb::Slice parts[] = {change.value->head, change.value->rest};
+  return batch.Put(rocksdb::SliceParts(&key, 1), rocksdb::SliceParts(parts, 2));
+}
+
 /// RocksDB and what it is built on may throw.
 template <typename Work>
 Status without_exceptions(const Work& work) {
@@ -59,8 +67,10 @@ Committer::~Committer() {
 
 void Committer::commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, CommitCallback done) {
   for (std::size_t i = 0; i < batch.changes().size(); ++i) {
-    const auto value = batch.changes()[i].value;
-    if (value && is_marked(*value)) batch.replace_value(i, store_marked(*value));
+    const auto& value = batch.changes()[i].value;
+    if (value && value->starts_with(value_mark)) {
+      batch.replace_value(i, store_marked(value->joined()));
+    }
   }
   mailbox->expect();
   enqueue({std::move(batch), std::move(mailbox), std::move(done), {}});
@@ -188,18 +198,16 @@ void Committer::run() {
 Status Committer::apply_what_loop_wrote() {
   while (UnappliedGroups::Group* const group = unapplied_.oldest()) {
     room_.look_ahead();  // or the loop would have to leave its next group to this thread
-    keys_.clear();
-    for (const WriteBatch& commit : group->commits) add_keys(commit);
     Status applied = make_ready(to_.database, *health_);
     if (applied) {
-      applied = without_exceptions([&] { return insert(group->merged); });
+      applied = without_exceptions([&] { return insert(group->merged, group->keys.all()); });
       if (!applied) health_->note(applied.error());
     }
     if (!applied) {
       unapplied_.refuse(applied.error());
       return applied;
     }
-    for (const WriteBatch& commit : group->commits) release_files(commit);
+    release_files(group->keys.all());
     unapplied_.drop_oldest();
     is_journal_behind_ = true;
   }
@@ -226,19 +234,17 @@ void Committer::drop_replaced(Entry& entry) {
     const auto found = to_.database.Get(rocksdb::ReadOptions(), to_.database.DefaultColumnFamily(),
                                         change.key, &stored);
     if (found.ok() && stored == rocksdb::Slice(entry.expected[i])) {
-      left.put(change.key, Bytes(*change.value));
+      left.put(change.key, change.value->joined());
     }
   }
   entry.batch = std::move(left);
 }
 
 Status Committer::write_group() {
-  keys_.clear();
   values_stay_ = false;
   for (auto& entry : group_) {
     if (!entry.refusal) continue;
     if (!entry.expected.empty()) drop_replaced(entry);
-    add_keys(entry.batch);
     values_stay_ |= std::ranges::any_of(entry.batch.changes(), [](const auto& change) {
       return change.value && change.value->size() >= kept_value_bytes_min;
     });
@@ -247,20 +253,17 @@ Status Committer::write_group() {
   return merged_.Count() > 0 ? write() : Status();
 }
 
-void Committer::add_keys(const WriteBatch& batch) {
-  for (const auto& change : batch.changes()) keys_.emplace_back(change.key);
-}
-
 Status Committer::merge_group() {
   merged_.Clear();
+  keys_.clear();
   for (const Entry& entry : group_) {
     if (!entry.refusal) continue;
     for (const auto& change : entry.batch.changes()) {
+      keys_.emplace_back(change.key);
       // The memory is new, or another thread's last.
       prefetch_following(merged_.Data().data() + merged_.GetDataSize(),
-                         change.key.size() + change.value.value_or("").size(), 1024);
-      const auto status =
-          change.value ? merged_.Put(change.key, *change.value) : merged_.Delete(change.key);
+                         change.key.size() + (change.value ? change.value->size() : 0), 1024);
+      const auto status = add_to(merged_, change);
       if (!status.ok()) return std::unexpected(to_error(status, "commit"));
     }
   }
@@ -288,9 +291,7 @@ Status Committer::write_merged() {
   if (!place) return std::unexpected(place.error());
   if (Status applied = apply(*place); !applied) return applied;
   ++group_counters_.groups;
-  for (const Entry& entry : group_) {
-    if (entry.refusal) release_files(entry.batch);
-  }
+  release_files(keys_);
   keep_journal_short();
   return {};
 }
@@ -311,16 +312,15 @@ Status Committer::give_to_database(const GroupPlace& place) {
     if (!referred) return std::unexpected(std::move(referred.error()));
     kept = *std::move(referred);
   }
-  const Status inserted = insert(values_stay_ ? referring_ : merged_);
+  const Status inserted = insert(values_stay_ ? referring_ : merged_, keys_);
   if (inserted) to_.journal.note_applied(to_.database.GetLatestSequenceNumber(), kept);
   return inserted;
 }
 
-/// The keys of the changes are in keys_.
-Status Committer::insert(rocksdb::WriteBatch& changes) {
+Status Committer::insert(rocksdb::WriteBatch& changes, const std::vector<rocksdb::Slice>& keys) {
   rocksdb::WriteOptions options;
   options.disableWAL = true;
-  prefetch_places(*memtables_, keys_);
+  announce_inserts(*memtables_, keys);
   const auto status = to_.database.Write(options, &changes);
   if (!status.ok()) return std::unexpected(to_error(status, "commit"));
   return {};
@@ -338,9 +338,9 @@ void Committer::keep_journal_short() {
   to_.database.Flush(options).PermitUncheckedError();
 }
 
-void Committer::release_files(const WriteBatch& applied) {
+void Committer::release_files(const std::vector<rocksdb::Slice>& changed) {
   if (to_.values.empty()) return;
-  for (const auto& change : applied.changes()) to_.values.note_replaced(Bytes(change.key));
+  for (const rocksdb::Slice& key : changed) to_.values.note_replaced(key.ToString());
 }
 
 void Committer::count_group() {

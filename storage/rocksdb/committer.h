@@ -111,7 +111,7 @@ class Committer {
   void write_on_loop();
   void on_written(const Journal::Outgoing& group, const Status& written);
   void give_back_group();
-  UnappliedGroups::Group take_commits();
+  UnappliedGroups::Group take_merged();
 
   void run();
   Status apply_what_loop_wrote();
@@ -122,11 +122,10 @@ class Committer {
   Status write_merged();
   Status apply(const GroupPlace& place);
   Status give_to_database(const GroupPlace& place);
-  Status insert(rocksdb::WriteBatch& changes);
-  void add_keys(const WriteBatch& batch);
+  Status insert(rocksdb::WriteBatch& changes, const std::vector<rocksdb::Slice>& keys);
   Status merge_group();
   void keep_journal_short();
-  void release_files(const WriteBatch& applied);
+  void release_files(const std::vector<rocksdb::Slice>& changed);
   void count_group();
   void deliver(const Status& status);
 
@@ -152,7 +151,8 @@ class Committer {
   std::size_t group_bytes_ = 0;
   rocksdb::SequenceNumber flush_noted_ = 0;  // by the journal
   rocksdb::WriteBatch merged_;
-  std::vector<Task> completions_;  // of one mailbox
+  std::vector<rocksdb::Slice> keys_;  // of that; they lie in the batches of group_
+  std::vector<Task> completions_;     // of one mailbox
   CommitterCounters group_counters_;
 
   std::unique_ptr<transport::DurableFile> loop_file_;  // the journal's, as the loop writes it
@@ -161,10 +161,9 @@ class Committer {
   const std::shared_ptr<Committer*> self_ = std::make_shared<Committer*>(this);  // for loop_task()
 
   // The thread's own.
-  rocksdb::WriteBatch referring_;     // merged_ with references to what stays in the journal
-  bool values_stay_ = false;          // some of the group do
-  std::vector<rocksdb::Slice> keys_;  // of the group
-  bool is_journal_behind_ = false;    // does not know that the loop's groups are applied
+  rocksdb::WriteBatch referring_;   // merged_ with references to what stays in the journal
+  bool values_stay_ = false;        // some of the group do
+  bool is_journal_behind_ = false;  // does not know that the loop's groups are applied
   rocksdb::SequenceNumber flush_asked_for_ = 0;
 
   std::thread thread_;  // last: it uses all of the above

@@ -98,7 +98,7 @@ void Committer::on_written(const Journal::Outgoing& group, const Status& written
   }
   count_group();
   // Before the completions: who has seen one finds what it was for.
-  if (written) unapplied_.add(take_commits());
+  if (written) unapplied_.add(take_merged());
   deliver(written);
   end_turn();
 }
@@ -122,12 +122,9 @@ Status Committer::make_readable(std::optional<ByteView> key) {
   });
 }
 
-UnappliedGroups::Group Committer::take_commits() {
-  UnappliedGroups::Group taken;
-  taken.bytes = group_bytes_;
-  for (Entry& entry : group_) taken.commits.push_back(std::move(entry.batch));
-  taken.merged = std::exchange(merged_, rocksdb::WriteBatch());
-  return taken;
+// The batches end here, on the loop, which has their memory in its cache for the next ones.
+UnappliedGroups::Group Committer::take_merged() {
+  return {std::exchange(merged_, rocksdb::WriteBatch()), KeyList(keys_), group_bytes_};
 }
 
 }  // namespace grey::storage

@@ -83,7 +83,7 @@ class Lookup final : public rocksdb::MemTableRep {
 /// The lists of the memtable that is being written. Their entries stay while it is locked.
 struct Newest {
   std::mutex mutex;
-  const MemtableLists* lists = nullptr;
+  MemtableLists* lists = nullptr;
 };
 
 class Memtable final : public rocksdb::MemTableRep {
@@ -144,9 +144,9 @@ class Memtables final : public rocksdb::MemTableRepFactory {
                                           rocksdb::Logger* /*logger*/) override {
     return new Memtable(memory, hashed_after_, bits_, newest_);
   }
-  void prefetch(const std::vector<Slice>& keys) const {
+  void with_newest(const auto& action) const {
     const std::lock_guard lock(newest_->mutex);
-    if (newest_->lists != nullptr) newest_->lists->prefetch(keys);
+    if (newest_->lists != nullptr) action(*newest_->lists);
   }
   const char* Name() const override { return "grey.memtable"; }
 
@@ -169,7 +169,14 @@ std::shared_ptr<rocksdb::MemTableRepFactory> memtables(char hashed_after, std::s
 }
 
 void prefetch_places(const rocksdb::MemTableRepFactory& memtables, const std::vector<Slice>& keys) {
-  dynamic_cast<const Memtables&>(memtables).prefetch(keys);
+  dynamic_cast<const Memtables&>(memtables).with_newest(
+      [&](const MemtableLists& lists) { lists.prefetch(keys); });
+}
+
+void announce_inserts(const rocksdb::MemTableRepFactory& memtables,
+                      const std::vector<Slice>& keys) {
+  dynamic_cast<const Memtables&>(memtables).with_newest(
+      [&](MemtableLists& lists) { lists.announce(keys); });
 }
 
 }  // namespace grey::storage

@@ -13,9 +13,13 @@ namespace grey::storage {
 /// Keys must be compared by their bytes; inserts must not be concurrent.
 std::shared_ptr<rocksdb::MemTableRepFactory> memtables(char hashed_after, std::size_t bytes);
 
-/// For whoever is about to write or read these keys in the database of `memtables`: the processor
+/// For whoever is about to read these keys in the database of `memtables`: the processor
 /// fetches their places from memory, all at once in place of one after the other.
 void prefetch_places(const rocksdb::MemTableRepFactory& memtables,
                      const std::vector<rocksdb::Slice>& keys);
+/// The same for the one thread that writes, before it writes these keys in this order, however
+/// many.
+void announce_inserts(const rocksdb::MemTableRepFactory& memtables,
+                      const std::vector<rocksdb::Slice>& keys);
 
 }  // namespace grey::storage

@@ -105,6 +105,34 @@ void MemtableLists::prefetch(const std::vector<rocksdb::Slice>& keys) const noex
   prefetch_paths(keys);
 }
 
+void MemtableLists::announce(const std::vector<rocksdb::Slice>& keys) {
+  coming_.clear();
+  for (const rocksdb::Slice& key : keys) coming_.push_back(&list(list_of(head_of(key))));
+  next_coming_ = 0;
+  prefetch_paths(keys);
+}
+
+// A few lines with each insert: of a burst the processor drops most. Each step tells where the next
+// one lies: a list, its first key, its second.
+[[gnu::always_inline]] inline void MemtableLists::prefetch_coming() noexcept {
+  constexpr std::size_t inserts_a_step = 2;
+  constexpr std::size_t links_and_key_bytes = 96;  // mostly
+  const auto coming = [this, now = next_coming_++](std::size_t steps) {
+    const std::size_t at = now + steps * inserts_a_step;
+    return at < coming_.size() ? coming_[at] : nullptr;
+  };
+  const auto follow = [](const Link* link) { return link->load(std::memory_order_relaxed); };
+  if (const List* const wanted = coming(3)) grey::prefetch(*wanted);
+  std::array<MemtableEntry*, 2> entries{};
+  if (List* const wanted = coming(2)) entries[0] = follow(wanted->start());
+  if (List* const wanted = coming(1)) {
+    if (MemtableEntry* const first = follow(wanted->start())) entries[1] = follow(first->links());
+  }
+  for (const MemtableEntry* const entry : entries) {
+    if (entry != nullptr) prefetch_bytes(entry, -std::ptrdiff_t{sizeof(Link)}, links_and_key_bytes);
+  }
+}
+
 // Keys without a hash are in long lists, where each step tells where the next one lies. So they are
 // searched for side by side, a step of each in turn.
 void MemtableLists::prefetch_paths(const std::vector<rocksdb::Slice>& keys) const noexcept {
@@ -177,6 +205,7 @@ std::size_t MemtableLists::prefetch_ahead(const MemtableEntry& at,
 }
 
 void MemtableLists::insert(MemtableEntry* entry) noexcept {
+  prefetch_coming();
   const int levels = static_cast<int>(entry->head_);
   const MemtableKey key = MemtableKey::of(entry->data());
   GREY_CHECK(key.number() >= newest_number_);

@@ -85,9 +85,13 @@ class MemtableLists {
   /// another.
   MemtableLists(char hashed_after, int bits);
 
-  /// Has the processor fetch what insert() will look at for these keys (without numbers): all at
-  /// once, where insert() waits for one after the other.
+  /// Has the processor fetch what find() will look at for these few keys (without numbers): all at
+  /// once, where find() waits for one after the other.
   void prefetch(const std::vector<rocksdb::Slice>& keys) const noexcept;
+  /// Tells which keys (without numbers) are inserted next, in their order, so that the processor
+  /// fetches ahead what insert() will look at. Wrong ones cost only time. From the inserting
+  /// thread.
+  void announce(const std::vector<rocksdb::Slice>& keys);
 
   /// For who reads all entries in their order and has come to `at`. Each entry tells where the next
   /// one lies, so one list cannot be fetched ahead; this walks the next few side by side. Returns
@@ -116,6 +120,7 @@ class MemtableLists {
     Link* start() noexcept { return &links[MemtableEntry::levels_max - 1]; }
   };
 
+  inline void prefetch_coming() noexcept;
   void prefetch_paths(const std::vector<rocksdb::Slice>& keys) const noexcept;
   Link* place(List& list, const MemtableKey& key, Link** on_levels = nullptr) const noexcept;
   std::size_t list_of(std::uint64_t head) const noexcept;
@@ -129,6 +134,8 @@ class MemtableLists {
   std::uint64_t newest_number_ = 0;
   std::vector<List> lists_;
   std::vector<std::atomic<std::uint64_t>> in_use_;  // a bit for each list
+  std::vector<List*> coming_;                       // of the keys of the last announce()
+  std::size_t next_coming_ = 0;
 };
 
 }  // namespace grey::storage

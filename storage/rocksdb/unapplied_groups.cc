@@ -80,9 +80,7 @@ Status UnappliedGroups::wait(const std::function<void()>& make_known) {
 template <typename IsWanted>
 bool UnappliedGroups::changes(const IsWanted& is_wanted) const {
   return std::ranges::any_of(groups_, [&](const Group& group) {
-    return std::ranges::any_of(group.commits, [&](const WriteBatch& commit) {
-      return std::ranges::any_of(commit.changes(), [&](const auto& c) { return is_wanted(c.key); });
-    });
+    return std::ranges::any_of(group.keys.all(), is_wanted, &rocksdb::Slice::ToStringView);
   });
 }
 

@@ -16,15 +16,16 @@
 #include <vector>
 
 #include "storage/engine.h"
+#include "storage/rocksdb/key_list.h"
 
 namespace grey::storage {
 
 class UnappliedGroups {
  public:
   struct Group {
-    std::vector<WriteBatch> commits;
-    rocksdb::WriteBatch merged;  // the same, as RocksDB takes it
-    std::size_t bytes = 0;       // in memory, about
+    rocksdb::WriteBatch merged;
+    KeyList keys;           // of that
+    std::size_t bytes = 0;  // in memory, about
   };
 
   void add(Group group);

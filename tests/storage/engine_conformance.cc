@@ -38,6 +38,21 @@ TEST_P(EngineConformance, AGetAfterTheCompletionSeesTheCommit) {
   EXPECT_EQ(on().get("key"), absent);
 }
 
+TEST_P(EngineConformance, AValueInTwoPartsComesBackAsOne) {
+  Random random(1);
+  const Bytes marked("\xf7\0grey\0\xf7", 8);  // as the RocksDB engine's own references are
+  for (const std::size_t size : {20u, 2000u, 20'000u}) {
+    for (const std::size_t cut : {0u, 3u, 8u, 20u}) {
+      for (const Bytes& all : {random_bytes(random, size), marked + random_bytes(random, size)}) {
+        WriteBatch batch;
+        batch.put("key", all.substr(0, cut), SharedBytes(all.substr(cut)));
+        ASSERT_TRUE(on().commit(std::move(batch)));
+        ASSERT_TRUE(on().get("key") == value(all)) << size << " bytes, cut at " << cut;
+      }
+    }
+  }
+}
+
 TEST_P(EngineConformance, TheLastChangeOfAKeyInABatchWins) {
   WriteBatch batch;
   batch.put("a", "1");

@@ -90,6 +90,17 @@ class MemtableTest : public ::testing::TestWithParam<std::uint64_t> {
 };
 INSTANTIATE_TEST_SUITE_P(Seed, MemtableTest, ::testing::Range<std::uint64_t>(1, 6));
 
+TEST_P(MemtableTest, OtherKeysMayComeThanWereAnnounced) {
+  for (int round = 0; round < 100; ++round) {
+    std::vector<Bytes> keys(random_.below(20));
+    for (Bytes& key : keys) key = some_key(random_);
+    announce_inserts(*database_->GetOptions().memtable_factory, {keys.begin(), keys.end()});
+    keys.clear();
+    for (int i = 0; i < 10; ++i) ASSERT_NO_FATAL_FAILURE(change_something());
+  }
+  for (const auto& [key, value] : model_) EXPECT_EQ(stored(key), value);
+}
+
 TEST_P(MemtableTest, HasWhatAMapWouldHave) {
   for (int i = 0; i < 4000; ++i) ASSERT_NO_FATAL_FAILURE(change_something());
   const auto at = cursor();

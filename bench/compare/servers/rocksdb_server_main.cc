@@ -77,7 +77,7 @@ class Database {
     });
     std::vector<rocksdb::Slice> slices(keys.size());
     std::ranges::transform(keys, slices.begin(), slice_of);
-    storage::prefetch_places(*options_.memtable_factory, slices);
+    storage::announce_inserts(*options_.memtable_factory, slices);
     rocksdb::WriteOptions how;
     how.disableWAL = true;
     GREY_CHECK(database_->Write(how, &batch_).ok());
