@@ -59,7 +59,4 @@ EchoFigures echo_over_transport(const EchoShape& shape, const std::function<Echo
 /// Over liburing with nothing around it: the limit.
 EchoFigures echo_bare_uring(const EchoShape& shape);
 
-/// Ties the calling thread to a processor, so that every implementation is placed alike.
-void pin_to_processor(unsigned processor);
-
 }  // namespace grey::bench

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "bench/bare_ring.h"
 #include "bench/echo.h"
+#include "bench/processors.h"
 
 namespace grey::bench {
 namespace {
@@ -50,7 +51,7 @@ EchoFigures echo_bare_uring(const EchoShape& shape) {
   std::atomic<bool> finished{false};
   std::atomic<std::uint64_t> server_syscalls{0};
   std::jthread serving([&] {
-    pin_to_processor(0);
+    take_processor(0);
     BareRing end;
     for (Connection& c : pairs.servers) end.adopt(c);
     const auto answer = [&](BareConnection& c, std::string_view bytes) {
@@ -66,7 +67,7 @@ EchoFigures echo_bare_uring(const EchoShape& shape) {
   EchoMeter meter(shape);
   std::uint64_t client_calls = 0, server_calls = 0;
   std::jthread([&] {
-    pin_to_processor(1);
+    take_processor(1);
     const SystemClock clock;
     const Bytes message(shape.message_bytes, 'm');
     BareRing end;

@@ -1,6 +1,3 @@
-#include <pthread.h>
-#include <sched.h>
-
 #include <algorithm>
 #include <ctime>
 
@@ -45,13 +42,6 @@ EchoFigures EchoMeter::figures() const {
   figures.latency_us_p99 = sorted[sorted.size() * 99 / 100] / 1e3;
   figures.cpu_us_per_request = static_cast<double>(cpu_ns_at_end_ - cpu_ns_at_begin_) / 1e3 / count;
   return figures;
-}
-
-void pin_to_processor(unsigned processor) {
-  cpu_set_t set;
-  CPU_ZERO(&set);
-  CPU_SET(processor, &set);
-  pthread_setaffinity_np(pthread_self(), sizeof set, &set);
 }
 
 }  // namespace grey::bench

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "bench/echo.h"
 #include "bench/echo_streams.h"
+#include "bench/processors.h"
 
 namespace grey::bench {
 namespace {
@@ -76,7 +77,7 @@ EchoFigures echo_over_transport(const EchoShape& shape,
   });
   GREY_CHECK(listener.has_value());
   std::jthread serving([&] {
-    pin_to_processor(0);
+    take_processor(0);
     server.transport->run();
   });
 
@@ -99,7 +100,7 @@ EchoFigures echo_over_transport(const EchoShape& shape,
     }));
   }
   std::jthread([&] {
-    pin_to_processor(1);
+    take_processor(1);
     loop.run();
   }).join();
   server.transport->stop();

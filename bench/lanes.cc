@@ -4,9 +4,6 @@
 //
 // Each end has a processor of its own, as two nodes have. Left alone the scheduler at times keeps
 // both on one, and what is measured then is the length of its slices.
-#include <sched.h>
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
@@ -18,7 +15,9 @@
 #include <vector>
 
 #include "base/check.h"
+#include "bench/processors.h"
 #include "bench/spread.h"
+#include "bench/yield_processor.h"
 #include "cluster/node/bulk_turns.h"
 #include "protocol/msgpack_writer.h"
 #include "rpc/channel.h"
@@ -180,20 +179,6 @@ std::unique_ptr<transport::RunnableTransport> make_loop() {
   return std::move(chosen->transport);
 }
 
-/// Binds the calling thread to the `index`th processor of those that the process may use, if there
-/// are so many.
-void take_processor(int index) {
-  cpu_set_t processors;
-  GREY_CHECK(::sched_getaffinity(::getpid(), sizeof processors, &processors) == 0);
-  for (int i = 0; i < CPU_SETSIZE; ++i) {
-    if (!CPU_ISSET(i, &processors) || index-- > 0) continue;
-    CPU_ZERO(&processors);
-    CPU_SET(i, &processors);
-    GREY_CHECK(::sched_setaffinity(0, sizeof processors, &processors) == 0);
-    return;
-  }
-}
-
 Figures measure(const Shape& shape, bool with_bulk) {
   const auto server_loop = make_loop();
   EchoServer server(*server_loop);
@@ -220,8 +205,7 @@ Figures measure(const Shape& shape, bool with_bulk) {
 Figures measure_with_busy_processors(const Shape& shape) {
   const auto spin = [](const std::stop_token& token, int processor) {
     take_processor(processor);
-    const sched_param none{};
-    GREY_CHECK(::sched_setscheduler(0, SCHED_IDLE, &none) == 0);
+    yield_processor();
     while (!token.stop_requested()) {
     }
   };

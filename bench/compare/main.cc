@@ -20,6 +20,7 @@
 #include "bench/compare/processor_watch.h"
 #include "bench/compare/rows.h"
 #include "bench/compare/runner.h"
+#include "bench/processors.h"
 
 namespace grey::compare {
 namespace {
@@ -136,7 +137,9 @@ int run(const Arguments& arguments) {
                 arguments.seconds, in_seconds(options.warm_up));
   report.environment.emplace_back("rounds", measured);
   if (arguments.is_duet) {
-    report.notes.emplace_back("A duet: two builds shared the machine. Throughput and latency are not those of either.");
+    bench::take_processor(bench::allowed_processors().size() - 1);  // two are not equally fast
+    report.notes.emplace_back(
+        "A duet: two builds shared one processor. Throughput and latency are not those of either.");
   }
   report.environment.emplace_back("keys", std::to_string(arguments.keys));
   report.rows = run_rows(arguments, options, build / "bench");
@@ -196,7 +199,7 @@ int main(int argc, char** argv) {
                  "peers stay away. For whoever makes it faster")
       ->check(CLI::ExistingDirectory);
   app.add_flag("--duet", arguments.is_duet,
-               "both builds run at the same time, and only the servers' processor time is "
+               "both builds run at once on one processor, and only the servers' processor time is "
                "compared: tells a few per cent from noise")
       ->needs("--before");
   app.add_option("--etcd", arguments.etcd, "the program, if another one than Debian's")

@@ -1,13 +1,11 @@
 #include "bench/compare/processor_watch.h"
 
-#include <pthread.h>
-#include <sched.h>
-
 #include <atomic>
 #include <thread>
 #include <utility>
 
 #include "bench/compare/core/report.h"
+#include "bench/processors.h"
 
 namespace grey::compare {
 namespace {
@@ -15,25 +13,8 @@ namespace {
 // Interrupts take less.
 constexpr Duration pause_min = std::chrono::microseconds(100);
 
-std::vector<unsigned> allowed_processors() {
-  cpu_set_t allowed;
-  if (::sched_getaffinity(0, sizeof allowed, &allowed) != 0) return {0};
-  std::vector<unsigned> out;
-  for (unsigned i = 0; i < CPU_SETSIZE; ++i) {
-    if (CPU_ISSET(i, &allowed)) out.push_back(i);
-  }
-  return out;
-}
-
-void bind_to(unsigned processor) {
-  cpu_set_t only;
-  CPU_ZERO(&only);
-  CPU_SET(processor, &only);
-  ::pthread_setaffinity_np(::pthread_self(), sizeof only, &only);
-}
-
 std::vector<Duration> watch(unsigned processor, Duration length) {
-  bind_to(processor);
+  bench::take_processor(processor);
   std::vector<Duration> pauses;
   const SystemClock clock;
   const MonotonicTime begin = clock.now();
@@ -48,13 +29,12 @@ std::vector<Duration> watch(unsigned processor, Duration length) {
 }  // namespace
 
 Pauses watch_processors(Duration length) {
-  const std::vector<unsigned> allowed = allowed_processors();
-  const auto processors = static_cast<unsigned>(allowed.size());
+  const auto processors = static_cast<unsigned>(bench::allowed_processors().size());
   std::vector<std::vector<Duration>> seen(processors);
   {
     std::vector<std::jthread> watchers;
     for (unsigned i = 0; i < processors; ++i) {
-      watchers.emplace_back([&, i] { seen[i] = watch(allowed[i], length); });
+      watchers.emplace_back([&, i] { seen[i] = watch(i, length); });
     }
   }
   std::vector<Duration> all;
@@ -63,15 +43,14 @@ Pauses watch_processors(Duration length) {
 }
 
 std::optional<double> core_to_core_ns() {
-  const std::vector<unsigned> allowed = allowed_processors();
-  if (allowed.size() < 2) return std::nullopt;
+  if (bench::allowed_processors().size() < 2) return std::nullopt;
   constexpr int trips = 500;
   struct alignas(128) {
     std::atomic<unsigned> holder = 0;
   } line;
   std::vector<double> trips_ns;
   const auto play = [&](unsigned self) {
-    bind_to(allowed[self]);
+    bench::take_processor(self);
     const SystemClock clock;
     MonotonicTime last = clock.now();
     for (int trip = 0; trip < trips; ++trip) {

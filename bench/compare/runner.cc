@@ -159,7 +159,8 @@ class RowRun {
     for (std::size_t i = 0; i < count; ++i) {
       Sample sample = end_turn(entrants_[first + i], turns[i]);
       if (count > 1) {  // these are not of one alone
-        for (const char* name : {measure::generator_cpu_us, measure::system_calls, measure::others_percent}) {
+        for (const char* name :
+             {measure::generator_cpu_us, measure::system_calls, measure::others_percent}) {
           sample.measures.erase(name);
         }
       }
@@ -170,9 +171,9 @@ class RowRun {
   void drive(const Entrant& entrant, Turn& turn) const {
     if (entrant.system == nullptr) return;
     turn.meter.emplace(MeterOptions{.warm_up = options_.warm_up,
-                 .measured = turn_length(),
-                 .servers = entrant.system->processes(),
-                 .others = processes_beside(entrant)});
+                                    .measured = turn_length(),
+                                    .servers = entrant.system->processes(),
+                                    .others = processes_beside(entrant)});
     Shape shape = plan_.shape;
     shape.keys_visited = entrant.operations;
     turn.driven = entrant.system->drive(shape, *turn.meter);
