@@ -20,7 +20,8 @@ constexpr std::size_t piece_bytes = 128u << 10;
 // longer.
 constexpr std::size_t asked_for_max = 32;
 constexpr std::uint64_t looks_for_each_new_file = 4;
-constexpr std::size_t asked_at_once = 32;  // of what RocksDB looks up together
+constexpr std::size_t given_back_together = 8;  // files, for one sync of their directory
+constexpr std::size_t asked_at_once = 32;       // of what RocksDB looks up together
 
 std::uint64_t total_bytes_of(const std::vector<KeptValue>& values) {
   std::uint64_t bytes = 0;
@@ -62,6 +63,7 @@ void ValueCleaner::run() {
 /// False: the end has come.
 bool ValueCleaner::rest(Duration time) {
   std::unique_lock lock(mutex_);
+  if (time == Duration::zero()) return !stopping_;  // a wait for no time still loses the processor
   return !wake_.wait_for(lock, time, [this] { return stopping_; });
 }
 
@@ -78,6 +80,8 @@ void ValueCleaner::look_around() {
     if (!next) return;
     looked_at_ = *next;
     if (look_at(*next)) ++looks;
+    // Not only in the end: meanwhile the journal makes new files, which make the next round longer.
+    if (unused_.size() >= given_back_together) give_back();
   }
 }
 

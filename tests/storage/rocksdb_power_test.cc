@@ -1,5 +1,7 @@
 // The power is cut: unlike with SIGKILL, what the kernel had not written is gone too. What was
 // acknowledged as synced must not be.
+#include <sys/prctl.h>
+
 #include <algorithm>
 #include <array>
 #include <set>
@@ -13,6 +15,7 @@ namespace {
 class RocksDbPower : public RocksDbWriters {
  protected:
   RocksDbPower() { options_.memtable_bytes_max = 4 * (512 << 10); }
+  ~RocksDbPower() override { ::prctl(PR_SET_TIMERSLACK, 0ul); }  // the default
 
   void start(std::uint32_t number, Durability durability) {
     engine_->commit(crash_batch(number), durability, [this, number, durability](Status status) {
@@ -133,6 +136,9 @@ TEST_P(RocksDbPower, ACutLosesNoLargeValue) {
 TEST_P(RocksDbPower, ACutLosesNoValueThatStaysInTheJournal) {
   options_.journal_bytes_max = 8 * (64 << 10);
   options_.value_check_interval = std::chrono::microseconds(100);
+  // Whoever sleeps is woken late: the cleaner once did so between any two files, and fell behind.
+  constexpr unsigned long late_ns = 4'000'000;
+  if (GetParam()) ::prctl(PR_SET_TIMERSLACK, late_ns);
   open();
   Random random(79);
   const auto key_of = [](std::uint64_t number) { return "k" + std::to_string(number); };
