@@ -138,7 +138,9 @@ TEST_P(RocksDbPower, ACutLosesNoValueThatStaysInTheJournal) {
   options_.value_check_interval = std::chrono::microseconds(100);
   // Whoever sleeps is woken late: the cleaner once did so between any two files, and fell behind.
   constexpr unsigned long late_ns = 4'000'000;
-  if (GetParam()) ::prctl(PR_SET_TIMERSLACK, late_ns);
+  if (GetParam()) {
+    ASSERT_EQ(::prctl(PR_SET_TIMERSLACK, late_ns), 0);
+  }
   open();
   Random random(79);
   const auto key_of = [](std::uint64_t number) { return "k" + std::to_string(number); };
