@@ -14,6 +14,8 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 
 constexpr std::uint64_t buffer_kept_bytes = 1u << 20;
+// With the least that KeptFiles leaves, twice what is filled between two flushes.
+constexpr std::size_t own_free_files_max = 8;
 
 Status status_of(const Result<GroupPlace>& written) {
   if (written) return {};
@@ -97,6 +99,7 @@ Result<GroupPlace> Journal::append(JournalGroup group) {
   const GroupPlace place = note_written(bytes);
   oldest_needed_ = group.oldest_needed;
   pass_on_kept_files();
+  pass_on_free_files();
   return place;
 }
 
@@ -197,16 +200,29 @@ void Journal::pass_on_kept_files() {
 
 // ---- files ------------------------------------------------------------------------------------
 
+/// Of one of others_.
+bool Journal::is_free(const File& file) const noexcept {
+  return file.last < oldest_needed_ && file.kept_bytes == 0;
+}
+
+/// Only after a group has been written: until then the mark may demand a file that is free.
+void Journal::pass_on_free_files() {
+  std::size_t free = 0;
+  std::erase_if(others_, [&](const File& file) {
+    if (!is_free(file) || ++free <= own_free_files_max) return false;
+    options_.kept->add_free({file.number, file.bytes});
+    return true;
+  });
+}
+
 std::vector<Journal::File>::iterator Journal::free_file(std::uint64_t bytes_min) {
-  const auto is_free = [&](const File& file) {
-    return file.last < oldest_needed_ && file.kept_bytes == 0 && file.bytes >= bytes_min;
-  };
-  auto free = std::ranges::find_if(others_, is_free);
+  const auto fits = [&](const File& file) { return is_free(file) && file.bytes >= bytes_min; };
+  auto free = std::ranges::find_if(others_, fits);
   while (free == others_.end()) {
     const auto given = options_.kept->take_free();
     if (!given) break;
     others_.push_back({.number = given->number, .bytes = given->bytes});
-    free = std::ranges::find_if(others_, is_free);
+    free = std::ranges::find_if(others_, fits);
   }
   return free;
 }
@@ -254,7 +270,9 @@ Result<Journal::File> Journal::next_file(std::uint64_t bytes_min) {
 }
 
 void Journal::make_next_file_if_none_is_free() {
-  if (coming_.valid() || free_file(options_.file_bytes) != others_.end()) return;
+  if (coming_.valid()) return;
+  const auto free = free_file(options_.file_bytes);  // first: it may move the end of others_
+  if (free != others_.end()) return;
   coming_ = std::async(std::launch::async,
                        [options = options_, number = ++files_made_, blocks = new_blocks()] {
                          return make_file(options, number, options.file_bytes, blocks);

@@ -9,7 +9,8 @@
 //
 // Values may stay in a file (kept_values.h). It is needed until a list of them is durable beside
 // it; then it is kept and not written over, until KeptFiles gives it back. So after a crash a file
-// that is neither needed nor has a list is free.
+// that is neither needed nor has a list is free. Free files beyond a few go to KeptFiles, too,
+// which knows how many are worth their room.
 //
 // Not thread-safe.
 #pragma once
@@ -121,6 +122,8 @@ class Journal {
   static void note_listed(File& file);
   std::future<Status> list_values(const File& file) const;
   void pass_on_kept_files();
+  bool is_free(const File& file) const noexcept;
+  void pass_on_free_files();
   std::vector<File>::iterator free_file(std::uint64_t bytes_min);
   Status begin_file(std::uint64_t bytes_min);
   Status open_file(const File& file);

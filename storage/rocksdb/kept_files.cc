@@ -21,6 +21,11 @@ void KeptFiles::add(const JournalFileSize& file, std::uint64_t used_bytes) {
   ++added_;
 }
 
+void KeptFiles::add_free(const JournalFileSize& file) {
+  const std::lock_guard lock(mutex_);
+  free_.push_back(file);
+}
+
 std::optional<JournalFileSize> KeptFiles::take_free() {
   const std::lock_guard lock(mutex_);
   if (free_.empty()) return std::nullopt;

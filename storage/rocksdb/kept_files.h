@@ -22,7 +22,8 @@ class KeptFiles {
   /// `used_bytes`: of what in it may be in use. They only get fewer: nothing is written there.
   void add(const JournalFileSize& file, std::uint64_t used_bytes);
 
-  /// A file that may be written over.
+  /// A file that may be written over or removed.
+  void add_free(const JournalFileSize& file);
   std::optional<JournalFileSize> take_free();
 
   /// Of all that are kept, and how many there are.

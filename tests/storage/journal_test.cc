@@ -17,12 +17,13 @@ class JournalTest : public ::testing::Test {
   Status open(std::uint64_t file_bytes = 4 * journal_block_bytes) {
     journal_.reset();
     replayed_.clear();
-    auto journal =
-        Journal::open({.directory = directory_ / "", .files = disk_, .file_bytes = file_bytes},
-                      [this](ByteView data, const GroupPlace&) {
-                        replayed_.emplace_back(data);
-                        return KeptList();
-                      });
+    kept_ = std::make_shared<KeptFiles>();
+    auto journal = Journal::open(
+        {.directory = directory_ / "", .files = disk_, .file_bytes = file_bytes, .kept = kept_},
+        [this](ByteView data, const GroupPlace&) {
+          replayed_.emplace_back(data);
+          return KeptList();
+        });
     if (!journal) return std::unexpected(journal.error());
     journal_ = *std::move(journal);
     return replayed_.empty() ? Status() : journal_->end_replay();
@@ -35,7 +36,18 @@ class JournalTest : public ::testing::Test {
     return count;
   }
 
+  /// As the cleaner does. Returns how many.
+  int remove_surplus() {
+    int count = 0;
+    while (const auto file = kept_->take_surplus()) {
+      EXPECT_TRUE(std::filesystem::remove(journal_path(directory_ / "", *file)));
+      ++count;
+    }
+    return count;
+  }
+
   TemporaryDirectory directory_;
+  std::shared_ptr<KeptFiles> kept_;
   const std::shared_ptr<FaultyFileSystem> disk_ = std::make_shared<FaultyFileSystem>();
   std::unique_ptr<Journal> journal_;
   std::vector<Bytes> replayed_;
@@ -53,6 +65,69 @@ TEST_F(JournalTest, FilesThatTablesMakeSuperfluousAreWrittenOver) {
   ASSERT_GE(replayed_.size(), 6u);
   EXPECT_LE(replayed_.size(), 13u);
   EXPECT_EQ(replayed_.back(), "group 200");
+}
+
+class JournalRoom : public JournalTest {
+ protected:
+  /// Free ones here and in KeptFiles, two that are needed, and one that is being made.
+  static constexpr int files_enough = 8 + 8 + 2 + 1;
+
+  void SetUp() override { ASSERT_TRUE(open()); }
+  void write(ByteView data) {
+    ASSERT_TRUE(journal_->write(data));
+    journal_->note_applied(++written_);
+  }
+  void fill_and_flush(int files) {
+    for (int group = 0; group < 4 * files; ++group) write("x");
+    journal_->note_flushed(written_);
+  }
+
+  std::uint64_t written_ = 0;
+};
+
+TEST_F(JournalRoom, APeakIsGivenBackOnceADurableGroupSaysThatItIsOver) {
+  fill_and_flush(50);
+  EXPECT_EQ(remove_surplus(), 0);
+  write("after");
+  remove_surplus();
+  EXPECT_LE(files(), files_enough);
+  ASSERT_TRUE(open());
+  EXPECT_EQ(replayed_, std::vector<Bytes>{"after"});
+}
+
+TEST_F(JournalRoom, APeakDoesNotOutlastAStart) {
+  fill_and_flush(50);
+  ASSERT_TRUE(open());
+  remove_surplus();
+  EXPECT_LE(files(), files_enough);
+  EXPECT_TRUE(open());
+}
+
+TEST_F(JournalRoom, FilesThatAreTooSmallForAGroupAreNotHoarded) {
+  fill_and_flush(50);
+  write("after");
+  write(Bytes(100'000, 'L'));
+  remove_surplus();
+  EXPECT_LE(files(), files_enough);
+}
+
+TEST_F(JournalRoom, NoFileIsMadeWhileOneIsFree) {
+  fill_and_flush(50);
+  ASSERT_TRUE(open());
+  ASSERT_TRUE(open());  // what the first start has begun to make is there now
+  const int before = files();
+  fill_and_flush(30);
+  journal_.reset();
+  EXPECT_EQ(files(), before);
+}
+
+// A flush is asked for after eight files, and takes its time.
+TEST_F(JournalRoom, UsualRoundsRemoveNothing) {
+  for (int round = 0; round < 5; ++round) {
+    fill_and_flush(12);
+    write("after");
+    EXPECT_EQ(remove_surplus(), 0);
+  }
 }
 
 TEST_F(JournalTest, WhatWasTakenBackIsNotReplayed) {

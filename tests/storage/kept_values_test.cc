@@ -114,6 +114,24 @@ TEST_F(KeptValues, GiveAllRoomBackWhenTheyAreRemoved) {
   EXPECT_EQ(read("k1"), "absent");
 }
 
+// The node stopped after the cleaner had removed the lists, and before it had removed the files.
+TEST_F(KeptValues, GiveRoomBackThatWasFreeAtAStart) {
+  options_.value_check_interval = std::chrono::hours(1);
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  put_all(300, 0);
+  for (int i = 0; i < 300; ++i) change("k" + std::to_string(i), "s");
+  ASSERT_EQ(reopening(), ErrorCode::ok);  // now tables have everything
+  engine_.reset();
+  for (const std::string& list : files(".kept")) std::filesystem::remove(list);
+  ASSERT_GT(files(".journal").size(), files_enough);
+
+  options_.value_check_interval = std::chrono::microseconds(200);
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  await_files(files_enough);
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  for (int i = 0; i < 300; ++i) ASSERT_EQ(read("k" + std::to_string(i)), "s");
+}
+
 TEST_F(KeptValues, StayForThoseWhoReadAnEarlierState) {
   put_all(20, 0);
   auto first = engine_->snapshot();
