@@ -108,6 +108,22 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   {{per_second, "grey-memory", "redis-memory", at_least, 1}}});
 }
 
+// As a service does it: all of its requests go through one client.
+void add_shared_client_rows(std::vector<RowPlan>& rows) {
+  rows.push_back({"put-shared",
+                  "durable quorum put, 100 B, one client with 64 under way",
+                  shape(Operation::put, 1, 64, 100),
+                  {"grey", "grey-library", "etcd"},
+                  {},
+                  true});
+  rows.push_back({"get-shared",
+                  "linearizable get, 100 B, one client with 64 under way",
+                  shape(Operation::get, 1, 64, 100),
+                  {"grey", "grey-library", "etcd"},
+                  {},
+                  true});
+}
+
 void add_wire_rows(std::vector<RowPlan>& rows) {
   rows.push_back({"echo-one",
                   "echo over the full protocol, 64 B, 50 outstanding on one connection",
@@ -192,6 +208,7 @@ const std::vector<RowPlan>& row_plans() {
   static const std::vector<RowPlan> plans = [] {
     std::vector<RowPlan> rows;
     add_store_rows(rows);
+  add_shared_client_rows(rows);
     add_wire_rows(rows);
     rows.push_back({"frozen",
                     "put with one of three nodes frozen, 50 clients",

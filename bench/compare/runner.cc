@@ -117,7 +117,7 @@ class RowRun {
   std::string fill(System& system) {
     Shape shape = plan_.shape;
     if (shape.operation != Operation::cas) shape.operation = Operation::put;
-    shape.connections = std::max(shape.connections, 50);
+    if (shape.connections * shape.depth < 50) shape.connections = 50;
     const auto under_way = static_cast<std::uint64_t>(shape.connections * shape.depth);
     Meter meter({.operations = shape.keys + under_way});
     const Status filled = system.drive(shape, meter);
