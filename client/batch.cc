@@ -31,14 +31,6 @@ OperationType type_of(Operation::Kind kind) {
   return OperationType::cas;
 }
 
-ClientImpl::Payload payload_of(Operation& operation) {
-  ClientImpl::Payload payload;
-  payload.value = SharedBytes(std::move(operation.value()));
-  payload.expect = std::move(operation.expect());
-  payload.cas_removes = operation.kind() == Operation::Kind::cas_remove;
-  return payload;
-}
-
 std::size_t bytes_of(Operation& operation) {
   return operation.key().size() + operation.value().size() + operation.expect().bytes().size();
 }
@@ -109,13 +101,16 @@ class Batch final : public Composite, public std::enable_shared_from_this<Batch>
     const Operation::Kind kind = operation.kind();
     ++under_way_;
     ids_[index] = impl_.new_operation();
-    impl_.start_part(ids_[index], type_of(kind), std::move(operation.key()), deadline_,
-                     payload_of(operation),
-                     [self = shared_from_this(), index, kind, ticket = std::move(ticket)](
-                         const client::FlowResult& result, Bytes value) mutable {
-                       ticket.release();
-                       self->on_end(index, outcome_of(kind, result, std::move(value)));
-                     });
+    auto done = [self = shared_from_this(), index, kind, ticket = std::move(ticket)](
+                    const client::FlowResult& result, Bytes value) mutable {
+      ticket.release();
+      self->on_end(index, outcome_of(kind, result, std::move(value)));
+    };
+    auto request = client::make_request(type_of(kind), std::move(operation.key()), std::move(done));
+    if (!operation.value().empty()) request->value = SharedBytes(std::move(operation.value()));
+    request->expect = std::move(operation.expect());
+    request->cas_removes = kind == Operation::Kind::cas_remove;
+    impl_.start_part(ids_[index], std::move(request), deadline_);
   }
   void on_end(std::size_t index, OperationOutcome outcome) {
     result_.outcomes[index] = std::move(outcome);

@@ -2,33 +2,20 @@
 
 #include <boost/asio/post.hpp>
 #include <memory>
-#include <optional>
 #include <stdexcept>
 #include <utility>
 
 #include "client/client_impl.h"
 #include "client/convert.h"
 #include "client/on_strand.h"
+#include "client/submit.h"
 
 namespace grey {
 namespace detail {
 namespace {
 
+using client::FlowResult;
 using client::OperationType;
-
-ClientImpl::Done write_done(CompletionPtr<WriteResult> completion, bool leaves_value,
-                            client::Admission::Ticket ticket) {
-  return [completion = std::move(completion), leaves_value, ticket = std::move(ticket)](
-             const client::FlowResult& result, const Bytes&) mutable {
-    ticket.release();
-    WriteResult out;
-    if (result.code != ErrorCode::ok || leaves_value) out.version = version_of(result.version);
-    out.token = token_of(result.submission);
-    out.pending = result.early;
-    out.detail = result.detail;
-    completion->complete(to_error_code(result.code), std::move(out));
-  };
-}
 
 /// What the options ask, as it travels; a reason if they cannot be had together.
 std::string take_terms(const WriteOptions& options, bool leaves_value,
@@ -53,37 +40,30 @@ protocol::Level level_of(ReadLevel level) noexcept {
   return level == ReadLevel::all ? protocol::Level::all : protocol::Level::majority;
 }
 
-/// Room for an operation; without it the operation is refused at once.
-template <typename Result>
-std::optional<client::Admission::Ticket> admit(const ClientPtr& client, std::size_t bytes,
-                                               const CompletionPtr<Result>& completion) {
-  auto ticket = client->admission().enter(bytes);
-  if (!ticket) {
-    Result refused;
-    refused.detail = "too many operations or bytes under way in this client";
-    completion->complete(errc::overloaded, std::move(refused));
-  }
-  return ticket;
-}
-
-void start_write(const ClientPtr& client, std::uint64_t id, OperationType type, std::string key,
-                 WriteOptions options, ClientImpl::Payload payload,
+void start_write(const ClientPtr& client, std::uint64_t id, OperationType type, Bytes&& key,
+                 Expect&& expect, CasChange&& change, const WriteOptions& options,
                  CompletionPtr<WriteResult> completion) {
-  const bool leaves_value = type != OperationType::remove && !payload.cas_removes;
-  if (std::string wrong = take_terms(options, leaves_value, payload.terms); !wrong.empty()) {
+  const bool leaves_value = !change.removes;
+  protocol::WriteTerms terms;
+  if (std::string wrong = take_terms(options, leaves_value, terms); !wrong.empty()) {
     WriteResult refused;
     refused.detail = std::move(wrong);
     return completion->complete(errc::usage, std::move(refused));
   }
-  auto ticket =
-      admit(client, key.size() + payload.value.size() + payload.expect.bytes().size(), completion);
-  if (!ticket) return;
-  on_strand(client, [id, type, key = std::move(key), options, payload = std::move(payload),
-                     done = write_done(std::move(completion), leaves_value, std::move(*ticket))](
-                        ClientImpl& impl) mutable {
-    impl.start(id, type, std::move(key), {options.timeout}, std::move(payload), {},
-               std::move(done));
-  });
+  const auto report = [leaves_value](const FlowResult& result, Bytes&&, WriteResult& out) {
+    if (result.code != ErrorCode::ok || leaves_value) out.version = version_of(result.version);
+    out.token = token_of(result.submission);
+    out.pending = result.early;
+    return result.code;
+  };
+  const std::size_t value_bytes = change.value.size() + expect.bytes().size();
+  auto request = admit(client, type, std::move(key), value_bytes, std::move(completion), report);
+  if (!request) return;
+  if (leaves_value) request->value = SharedBytes(std::move(change.value));
+  request->expect = std::move(expect);
+  request->cas_removes = change.removes;
+  request->terms = terms;
+  submit(client, id, std::move(request), {options.timeout});
 }
 
 }  // namespace
@@ -102,100 +82,69 @@ void cancel(const std::weak_ptr<ClientImpl>& weak, std::uint64_t operation) {
 
 void start_get(const ClientPtr& client, std::uint64_t id, std::string key, GetOptions options,
                CompletionPtr<GetResult> completion) {
-  auto ticket = admit(client, key.size(), completion);
-  if (!ticket) return;
-  ClientImpl::Payload payload;
-  payload.level = level_of(options.level);
   const bool stale_read = options.level == ReadLevel::one_stale;
-  ClientImpl::Done done = [completion = std::move(completion), stale_read,
-                           ticket = std::move(*ticket)](const client::FlowResult& result,
-                                                        Bytes value) mutable {
-    ticket.release();
-    GetResult out;
+  const auto report = [stale_read](const FlowResult& result, Bytes&& value, GetResult& out) {
     out.stale_read = stale_read;
     out.expires_at_ms = result.expires_at_ms;
     if (result.code == ErrorCode::ok) {
       out.value = std::move(value);
       out.version = version_of(result.version);
     }
-    out.detail = result.detail;
-    completion->complete(to_error_code(result.code), std::move(out));
+    return result.code;
   };
-  on_strand(client, [id, key = std::move(key), options, payload = std::move(payload),
-                     done = std::move(done)](ClientImpl& impl) mutable {
-    impl.start(id, OperationType::get, std::move(key), {options.timeout}, std::move(payload), {},
-               std::move(done));
-  });
+  auto request =
+      admit(client, OperationType::get, std::move(key), 0, std::move(completion), report);
+  if (!request) return;
+  request->level = level_of(options.level);
+  submit(client, id, std::move(request), {options.timeout});
 }
 
 void start_exists(const ClientPtr& client, std::uint64_t id, std::string key, GetOptions options,
                   CompletionPtr<ExistsResult> completion) {
-  auto ticket = admit(client, key.size(), completion);
-  if (!ticket) return;
-  ClientImpl::Payload payload;
-  payload.level = level_of(options.level);
   const bool stale_read = options.level == ReadLevel::one_stale;
-  ClientImpl::Done done = [completion = std::move(completion), stale_read,
-                           ticket = std::move(*ticket)](const client::FlowResult& result,
-                                                        const Bytes&) mutable {
-    ticket.release();
-    ExistsResult out;
+  const auto report = [stale_read](const FlowResult& result, Bytes&&, ExistsResult& out) {
     out.exists = result.code == ErrorCode::ok;
     if (out.exists) out.version = version_of(result.version);
     out.expires_at_ms = result.expires_at_ms;
     out.stale_read = stale_read;
-    out.detail = result.detail;
-    const bool answered = out.exists || result.code == ErrorCode::not_found;
-    completion->complete(to_error_code(answered ? ErrorCode::ok : result.code), std::move(out));
+    return result.code == ErrorCode::not_found ? ErrorCode::ok : result.code;
   };
-  on_strand(client, [id, key = std::move(key), options, payload = std::move(payload),
-                     done = std::move(done)](ClientImpl& impl) mutable {
-    impl.start(id, OperationType::exists, std::move(key), {options.timeout}, std::move(payload), {},
-               std::move(done));
-  });
+  auto request =
+      admit(client, OperationType::exists, std::move(key), 0, std::move(completion), report);
+  if (!request) return;
+  request->level = level_of(options.level);
+  submit(client, id, std::move(request), {options.timeout});
 }
 
 void start_put(const ClientPtr& client, std::uint64_t id, std::string key, std::string value,
                WriteOptions options, CompletionPtr<WriteResult> completion) {
-  ClientImpl::Payload payload;
-  payload.value = SharedBytes(std::move(value));
-  start_write(client, id, OperationType::put, std::move(key), options, std::move(payload),
-              std::move(completion));
+  start_write(client, id, OperationType::put, std::move(key), {}, {.value = std::move(value)},
+              options, std::move(completion));
 }
 
 void start_remove(const ClientPtr& client, std::uint64_t id, std::string key, WriteOptions options,
                   CompletionPtr<WriteResult> completion) {
-  start_write(client, id, OperationType::remove, std::move(key), options, {},
-              std::move(completion));
+  start_write(client, id, OperationType::remove, std::move(key), {}, {.removes = true, .value = {}},
+              options, std::move(completion));
 }
 
 void start_cas(const ClientPtr& client, std::uint64_t id, std::string key, Expect expect,
                CasChange change, WriteOptions options, CompletionPtr<WriteResult> completion) {
-  ClientImpl::Payload payload;
-  payload.value = SharedBytes(std::move(change.value));
-  payload.expect = std::move(expect);
-  payload.cas_removes = change.removes;
-  start_write(client, id, OperationType::cas, std::move(key), options, std::move(payload),
-              std::move(completion));
+  start_write(client, id, OperationType::cas, std::move(key), std::move(expect), std::move(change),
+              options, std::move(completion));
 }
 
 void start_resolve(const ClientPtr& client, std::uint64_t id, std::string key, WriteToken token,
                    OperationOptions options, CompletionPtr<ResolveResult> completion) {
-  auto ticket = admit(client, key.size(), completion);
-  if (!ticket) return;
-  ClientImpl::Done done = [completion = std::move(completion), ticket = std::move(*ticket)](
-                              const client::FlowResult& result, const Bytes&) mutable {
-    ticket.release();
-    ResolveResult out;
+  const auto report = [](const FlowResult& result, Bytes&&, ResolveResult& out) {
     out.resolution = static_cast<Resolution>(result.resolution);
-    out.detail = result.detail;
-    completion->complete(to_error_code(result.code), std::move(out));
+    return result.code;
   };
-  on_strand(client, [id, key = std::move(key), token, options,
-                     done = std::move(done)](ClientImpl& impl) mutable {
-    impl.start(id, OperationType::resolve, std::move(key), options, {}, submission_of(token),
-               std::move(done));
-  });
+  auto request =
+      admit(client, OperationType::resolve, std::move(key), 0, std::move(completion), report);
+  if (!request) return;
+  request->question = submission_of(token);
+  submit(client, id, std::move(request), options);
 }
 
 void start_cluster(const ClientPtr& client, std::uint64_t id, OperationOptions options,

@@ -27,6 +27,7 @@ std::unique_ptr<transport::asio::AsioTransport> make_transport(const ClientImpl:
 ClientImpl::ClientImpl(boost::asio::any_io_executor executor, client::Config config)
     : executor_(std::move(executor)),
       strand_(boost::asio::make_strand(executor_)),
+      strand_later_(boost::asio::require(strand_, boost::asio::execution::blocking.never)),
       admission_(std::make_shared<client::Admission>(config.operations_max, config.bytes_max)),
       sockets_(make_transport(strand_)),
       resolver_(boost::asio::any_io_executor(strand_), config.name_servers),
@@ -84,20 +85,15 @@ ClientStats ClientImpl::stats() const noexcept {
           .bytes_now = admission_->bytes()};
 }
 
-MonotonicTime ClientImpl::deadline_of(const OperationOptions& options) const {
-  Duration timeout = operations_.config().timeout;
-  if (options.timeout) {
-    timeout = std::clamp<Duration>(*options.timeout, std::chrono::milliseconds(1),
-                                   std::chrono::hours(24));
-  }
-  return transport_.now() + timeout;
+Duration ClientImpl::timeout_of(const OperationOptions& options) const {
+  if (!options.timeout) return operations_.config().timeout;
+  return std::clamp<Duration>(*options.timeout, std::chrono::milliseconds(1),
+                              std::chrono::hours(24));
 }
 
-void ClientImpl::start(std::uint64_t id, client::OperationType type, Bytes key,
-                       OperationOptions options, Payload payload,
-                       const client::Submission& question, Done done) {
-  operations_.start(id, type, std::move(key), deadline_of(options), std::move(payload), question,
-                    std::move(done));
+void ClientImpl::start(std::uint64_t id, client::RequestPtr request, OperationOptions options) {
+  const MonotonicTime at = now();
+  operations_.start(id, std::move(request), at, at + timeout_of(options));
 }
 
 void ClientImpl::cancel(std::uint64_t id) {

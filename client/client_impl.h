@@ -22,8 +22,6 @@ namespace grey::detail {
 class ClientImpl final {
  public:
   using Strand = boost::asio::strand<boost::asio::any_io_executor>;
-  using Done = client::OperationTable::Done;
-  using Payload = client::OperationTable::Payload;
 
   ClientImpl(boost::asio::any_io_executor executor, client::Config config);
   ~ClientImpl();
@@ -31,7 +29,8 @@ class ClientImpl final {
   ClientImpl& operator=(const ClientImpl&) = delete;
 
   const boost::asio::any_io_executor& executor() const noexcept { return executor_; }
-  const Strand& strand() const noexcept { return strand_; }
+  /// It never runs anything inside of execute().
+  const Strand& strand() const noexcept { return strand_later_; }
   std::uint64_t new_operation() noexcept { return next_id_.fetch_add(1) + 1; }
   client::Admission& admission() noexcept { return *admission_; }
   ClientStats stats() const noexcept;
@@ -40,8 +39,7 @@ class ClientImpl final {
   void begin();
   /// Ends everything that is under way.
   void shut_down();
-  void start(std::uint64_t id, client::OperationType type, Bytes key, OperationOptions options,
-             Payload payload, const client::Submission& question, Done done);
+  void start(std::uint64_t id, client::RequestPtr request, OperationOptions options);
   void start_cluster(std::uint64_t id, OperationOptions options,
                      CompletionPtr<ClusterView> completion);
   void start_status(std::uint64_t id, NodeId node, StatusOptions options,
@@ -53,11 +51,12 @@ class ClientImpl final {
     composites_.emplace(id, std::move(composite));
   }
   void remove_composite(std::uint64_t id) { composites_.erase(id); }
-  MonotonicTime deadline_of(const OperationOptions& options) const;
+  MonotonicTime deadline_of(const OperationOptions& options) const {
+    return now() + timeout_of(options);
+  }
   MonotonicTime now() const { return transport_.now(); }
-  void start_part(std::uint64_t id, client::OperationType type, Bytes key, MonotonicTime deadline,
-                  Payload payload, Done done) {
-    operations_.start(id, type, std::move(key), deadline, std::move(payload), {}, std::move(done));
+  void start_part(std::uint64_t id, client::RequestPtr request, MonotonicTime deadline) {
+    operations_.start(id, std::move(request), now(), deadline);
   }
   std::size_t operations_max() const { return operations_.config().operations_max; }
   void schedule_after(Duration delay, Task task) {
@@ -80,6 +79,7 @@ class ClientImpl final {
 
   struct ContextEnd;
 
+  Duration timeout_of(const OperationOptions& options) const;
   void abandon();
   void on_topology();
   void finish_cluster(std::uint64_t id, const boost::system::error_code& error);
@@ -88,6 +88,7 @@ class ClientImpl final {
 
   const boost::asio::any_io_executor executor_;
   const Strand strand_;
+  const Strand strand_later_;  // the same, as post() would make it anew each time
   std::atomic<std::uint64_t> next_id_{0};
   const std::shared_ptr<client::Admission> admission_;
   std::unique_ptr<transport::asio::AsioTransport> sockets_;

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "cluster/ring/token.h"
-
 namespace grey::client {
 
 Status ClusterMap::adopt(const protocol::ClusterInfo& info) {
@@ -25,10 +23,6 @@ Status ClusterMap::adopt(const protocol::ClusterInfo& info) {
   ring_ = std::move(*ring);
   nodes_ = std::move(nodes);
   return {};
-}
-
-cluster::RangeId ClusterMap::range_of(ByteView tenant, ByteView key) const {
-  return ring_->range_of(cluster::token_of(tenant, key));
 }
 
 void ClusterMap::set_up(NodeId node, bool up) {

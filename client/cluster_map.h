@@ -23,7 +23,7 @@ class ClusterMap {
   /// Valid once known().
   const cluster::Topology& topology() const noexcept { return ring_->topology(); }
   std::size_t range_count() const noexcept { return ring_ ? ring_->range_count() : 0; }
-  cluster::RangeId range_of(ByteView tenant, ByteView key) const;
+  cluster::RangeId range_of(cluster::Token token) const noexcept { return ring_->range_of(token); }
   /// The token that names a range.
   cluster::Token end_of(cluster::RangeId range) const { return ring_->end_of(range); }
 

@@ -26,7 +26,7 @@ class ClusterMapTest : public ::testing::Test {
   void SetUp() override {
     ASSERT_TRUE(map.adopt(four_nodes()).has_value());
     for (NodeId id = 1; id <= 4; ++id) map.set_up(id, true);
-    range = map.range_of("tenant", "key");
+    range = map.range_of(cluster::token_of("tenant", "key"));
     const auto ring = cluster::Ring::make(map.topology());
     replicas.assign(ring->replicas_of(range).begin(), ring->replicas_of(range).end());
   }

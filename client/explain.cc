@@ -6,7 +6,7 @@
 
 #include "client/client_impl.h"
 #include "client/convert.h"
-#include "client/on_strand.h"
+#include "client/submit.h"
 #include "protocol/explain_messages.h"
 
 namespace grey {
@@ -67,25 +67,13 @@ ExplainResult result_of(const Bytes& body) {
 
 void start_explain(const ClientPtr& client, std::uint64_t id, std::string key,
                    OperationOptions options, CompletionPtr<ExplainResult> completion) {
-  auto ticket = client->admission().enter(key.size());
-  if (!ticket) {
-    ExplainResult refused;
-    refused.detail = "too many operations or bytes under way in this client";
-    return completion->complete(errc::overloaded, std::move(refused));
-  }
-  ClientImpl::Done done = [completion = std::move(completion), ticket = std::move(*ticket)](
-                              const client::FlowResult& result, const Bytes& body) mutable {
-    ticket.release();
-    ExplainResult out;
+  const auto report = [](const client::FlowResult& result, const Bytes& body, ExplainResult& out) {
     if (result.code == ErrorCode::ok) out = result_of(body);
-    out.detail = result.detail;
-    completion->complete(to_error_code(result.code), std::move(out));
+    return result.code;
   };
-  on_strand(client,
-            [id, key = std::move(key), options, done = std::move(done)](ClientImpl& impl) mutable {
-              impl.start(id, client::OperationType::explain, std::move(key), options, {}, {},
-                         std::move(done));
-            });
+  auto request = admit(client, client::OperationType::explain, std::move(key), 0,
+                       std::move(completion), report);
+  if (request) submit(client, id, std::move(request), options);
 }
 
 }  // namespace detail

@@ -13,10 +13,10 @@ constexpr std::uint32_t rewindows_at_once_max = 3;
 constexpr std::uint32_t page_overhead_bytes = 16u << 10;
 }  // namespace
 
-Flow::Flow(OperationType type, Bytes key, const FlowOptions& options, Guide& guide,
+Flow::Flow(OperationType type, cluster::Token token, const FlowOptions& options, Guide& guide,
            const Submission& question)
     : type_(type),
-      key_(std::move(key)),
+      token_(token),
       options_(options),
       guide_(guide),
       reply_bytes_max_(type == OperationType::list ? options.list_bytes_first
@@ -33,11 +33,11 @@ Action Flow::start(MonotonicTime now, MonotonicTime deadline) {
 }
 
 Action Flow::next(MonotonicTime now) {
-  guide_.candidates(key_, now, candidates_);
-  const bool never_asked = candidates_.empty() && result_.attempts == 0;
+  const std::span<const NodeId> candidates = guide_.candidates(token_, now);
+  const bool never_asked = candidates.empty() && result_.attempts == 0;
   if (now >= deadline_ && !never_asked) return expire();
-  if (candidates_.empty()) return wait_for_nodes(now);
-  for (const NodeId node : candidates_) {
+  if (candidates.empty()) return wait_for_nodes(now);
+  for (const NodeId node : candidates) {
     if (!is_tried(node)) return send(node, now);
   }
   return refusal_.error ? retry(now) : pause(now);
@@ -57,7 +57,7 @@ Action Flow::send(NodeId node, MonotonicTime now) {
         std::min(deadline_, now + (gathers ? options_.list_attempt : options_.read_attempt));
   } else {
     attempt_ = AttemptKind::submit;
-    result_.submission = {guide_.next_operation(), guide_.window(key_)};
+    result_.submission = {guide_.next_operation(), guide_.window(token_)};
     action.submission = result_.submission;
     const Duration reserve = std::min(options_.resolve_reserve, (deadline_ - now) / 4);
     action.at = std::min(deadline_ - reserve, now + options_.submit_attempt);

@@ -16,6 +16,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@
 #include "base/random.h"
 #include "breaker/backoff.h"
 #include "client/reply_meaning.h"
+#include "cluster/ring/token.h"
 #include "protocol/data_messages.h"
 
 namespace grey::client {
@@ -31,9 +33,10 @@ namespace grey::client {
 class Guide {
  public:
   virtual ~Guide() = default;
-  /// The nodes worth asking for the key now, best first; none while nothing is known or up.
-  virtual void candidates(ByteView key, MonotonicTime now, std::vector<NodeId>& out) = 0;
-  virtual protocol::WireWindow window(ByteView key) = 0;
+  /// The nodes worth asking for a key's token now, best first; none while nothing is known or up.
+  /// Valid until the next call.
+  virtual std::span<const NodeId> candidates(cluster::Token token, MonotonicTime now) = 0;
+  virtual protocol::WireWindow window(cluster::Token token) = 0;
   /// Never the same twice.
   virtual OperationId next_operation() = 0;
   /// Room for an answer with the largest value that the cluster allows.
@@ -119,8 +122,8 @@ struct FlowReply {
 class Flow {
  public:
   /// `guide` outlives the flow. With type resolve, `question` is what it asks about. With type
-  /// list, `key` is the prefix; any node can make the page.
-  Flow(OperationType type, Bytes key, const FlowOptions& options, Guide& guide,
+  /// list, `token` is the prefix's; any node can make the page.
+  Flow(OperationType type, cluster::Token token, const FlowOptions& options, Guide& guide,
        const Submission& question = {});
 
   Action start(MonotonicTime now, MonotonicTime deadline);
@@ -132,7 +135,7 @@ class Flow {
   Action cancel(MonotonicTime now);
 
   OperationType type() const noexcept { return type_; }
-  ByteView key() const noexcept { return key_; }
+  cluster::Token token() const noexcept { return token_; }
   bool is_read() const noexcept {
     return type_ == OperationType::get || type_ == OperationType::exists ||
            type_ == OperationType::list || type_ == OperationType::explain;
@@ -165,7 +168,7 @@ class Flow {
   std::uint32_t reply_bytes_full();
 
   OperationType type_;
-  Bytes key_;
+  cluster::Token token_;
   FlowOptions options_;
   Guide& guide_;
   MonotonicTime deadline_{};
@@ -183,8 +186,7 @@ class Flow {
   breaker::Backoff backoff_;
   Refusal refusal_;            // of the last node that was asked in this pass; ok: none was
   std::vector<NodeId> tried_;  // in this pass
-  std::vector<NodeId> candidates_;
-  Error last_error_;  // of the last attempt, for the outcome at the deadline
+  Error last_error_;           // of the last attempt, for the outcome at the deadline
   FlowResult result_;
 };
 

@@ -14,8 +14,8 @@ using Outcome = protocol::ResolveReply::Outcome;
 
 class FakeGuide final : public Guide {
  public:
-  void candidates(ByteView, MonotonicTime, std::vector<NodeId>& out) override { out = up; }
-  protocol::WireWindow window(ByteView) override { return {1, {}, round_high}; }
+  std::span<const NodeId> candidates(cluster::Token, MonotonicTime) override { return up; }
+  protocol::WireWindow window(cluster::Token) override { return {1, {}, round_high}; }
   OperationId next_operation() override { return {{1, 1}, ++sequence}; }
   std::uint32_t reply_bytes_full() override { return 2u << 20; }
   Error why_unreachable() override { return unreachable; }
@@ -35,7 +35,7 @@ class FakeGuide final : public Guide {
 class Story {
  public:
   explicit Story(OperationType type, Submission question = {})
-      : flow(type, "key", FlowOptions{}, guide, question) {
+      : flow(type, cluster::Token{}, FlowOptions{}, guide, question) {
     act(flow.start(now, now + 10s));
   }
   void act(Action action) { last = std::move(action); }
@@ -214,7 +214,7 @@ TEST(Flow, ASubmissionLeavesTimeToFindOut) {
   Story story(OperationType::put);
   EXPECT_EQ(story.last.at, story.now + 3s);
   FakeGuide guide;
-  Flow brief(OperationType::put, "key", FlowOptions{}, guide);
+  Flow brief(OperationType::put, cluster::Token{}, FlowOptions{}, guide);
   EXPECT_EQ(brief.start(story.now, story.now + 2s).at, story.now + 1500ms);
 }
 
@@ -283,7 +283,7 @@ TEST(Flow, WaitsForANodeAndSaysWhyNoneCame) {
   guide.unreachable = {ErrorCode::connection_refused, "127.0.0.1:1"};
   FlowOptions options;
   options.connect_wait = 2s;
-  Flow lonely(OperationType::get, "key", options, guide);
+  Flow lonely(OperationType::get, cluster::Token{}, options, guide);
   const Action wait = lonely.start(story.now, story.now + 10s);
   ASSERT_EQ(wait.at, story.now + 2s);
   EXPECT_TRUE(wait.on_node_up);

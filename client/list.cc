@@ -36,20 +36,18 @@ void ask_for_page(ClientImpl& impl, std::uint64_t id, std::string prefix,
     refused.detail = "too many operations or bytes under way in this client";
     return done(to_error_code(ErrorCode::overloaded), std::move(refused));
   }
-  ClientImpl::Payload payload;
-  payload.list.after = options.after;
-  payload.list.keys_max = options.page_keys;
-  payload.list.with_values = options.values;
-  impl.start(id, client::OperationType::list, std::move(prefix), {.timeout = options.timeout},
-             std::move(payload), {},
-             [done = std::move(done), ticket = std::move(*ticket)](const client::FlowResult& result,
-                                                                   const Bytes& body) mutable {
-               ticket.release();
-               ListPage page;
-               if (result.code == ErrorCode::ok) page = page_of(body);
-               page.detail = result.detail;
-               done(to_error_code(result.code), std::move(page));
-             });
+  auto report = [done = std::move(done), ticket = std::move(*ticket)](
+                    const client::FlowResult& result, const Bytes& body) mutable {
+    ticket.release();
+    ListPage page;
+    if (result.code == ErrorCode::ok) page = page_of(body);
+    page.detail = result.detail;
+    done(to_error_code(result.code), std::move(page));
+  };
+  auto request =
+      client::make_request(client::OperationType::list, std::move(prefix), std::move(report));
+  request->list = {options.after, options.page_keys, options.values};
+  impl.start(id, std::move(request), {.timeout = options.timeout});
 }
 
 /// One page after the other. Lives as long as somebody is to call it back.

@@ -1,6 +1,5 @@
 // The way onto the client's strand, from any thread.
 #pragma once
-#include <boost/asio/post.hpp>
 #include <utility>
 
 #include "client/client_impl.h"
@@ -11,8 +10,7 @@ namespace grey::detail {
 /// outlive the Client object.
 template <typename Work>
 void on_strand(const ClientPtr& client, Work work) {
-  boost::asio::post(client->strand(),
-                    [client, work = std::move(work)]() mutable { work(*client); });
+  client->strand().execute([client, work = std::move(work)]() mutable { work(*client); });
 }
 
 }  // namespace grey::detail

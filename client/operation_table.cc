@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "client/convert.h"
+#include "cluster/ring/token.h"
 #include "protocol/explain_messages.h"
 #include "protocol/list_messages.h"
 
@@ -17,119 +17,6 @@ namespace {
 constexpr Duration suspect_time = std::chrono::seconds(1);
 constexpr std::uint32_t reply_overhead_bytes = 1024;
 constexpr std::uint32_t write_reply_bytes = 4096;
-
-std::uint32_t method_of(OperationType type, AttemptKind attempt) {
-  if (attempt == AttemptKind::resolve) return protocol::method::resolve;
-  switch (type) {
-    case OperationType::get:
-      return protocol::method::get;
-    case OperationType::exists:
-      return protocol::method::exists;
-    case OperationType::put:
-      return protocol::method::put;
-    case OperationType::remove:
-      return protocol::method::remove;
-    case OperationType::list:
-      return protocol::method::list;
-    case OperationType::explain:
-      return protocol::method::explain;
-    default:
-      return protocol::method::cas;
-  }
-}
-
-/// A value lives from the call, not from the attempt: what is submitted again, after the first
-/// submission never took effect, lives shorter.
-protocol::WriteTerms terms_at(const protocol::WriteTerms& terms, Duration since_call) {
-  protocol::WriteTerms out = terms;
-  if (terms.ttl_ms == 0) return out;
-  const auto gone = static_cast<std::uint64_t>(since_call / std::chrono::milliseconds(1));
-  out.ttl_ms = std::max<std::uint64_t>(1, terms.ttl_ms - std::min(terms.ttl_ms, gone));
-  return out;
-}
-
-/// Appends the head of the body of what `action` sends. True if the payload's value follows it.
-bool encode_request(const Flow& flow, const OperationTable::Payload& payload, const Action& action,
-                    Duration since_call, Bytes& head) {
-  const OperationId& operation = action.submission.operation;
-  const protocol::WireWindow& window = action.submission.window;
-  if (action.attempt == AttemptKind::resolve) {
-    protocol::encode_head(protocol::ResolveRequest{flow.key(), operation, window}, head);
-    return false;
-  }
-  const protocol::WriteTerms terms = terms_at(payload.terms, since_call);
-  switch (flow.type()) {
-    case OperationType::get:
-    case OperationType::exists:
-      protocol::encode_head(protocol::GetRequest{.key = flow.key(), .level = payload.level}, head);
-      return false;
-    case OperationType::explain:
-      protocol::encode_head(protocol::ExplainRequest{flow.key()}, head);
-      return false;
-    case OperationType::list: {
-      const OperationTable::ListQuestion& list = payload.list;
-      protocol::ListRequest request{flow.key(), std::nullopt, list.keys_max, list.with_values};
-      if (list.after) request.after = *list.after;
-      protocol::encode_head(request, head);
-      return false;
-    }
-    case OperationType::put:
-      protocol::encode_head(
-          protocol::PutRequest{flow.key(), operation, window, payload.value.view(), terms}, head);
-      return true;
-    case OperationType::cas: {
-      protocol::CasRequest request;
-      request.key = flow.key();
-      request.operation = operation;
-      request.window = window;
-      request.expect = static_cast<protocol::CasRequest::Expect>(payload.expect.kind());
-      request.expected_value = payload.expect.bytes();
-      request.expected_version = detail::id_of(payload.expect.as_version());
-      request.removes = payload.cas_removes;
-      request.value = payload.value.view();
-      request.terms = terms;
-      protocol::encode_head(request, head);
-      return true;
-    }
-    default:
-      protocol::encode_head(protocol::RemoveRequest{flow.key(), operation, window, terms}, head);
-      return false;
-  }
-}
-
-}  // namespace
-
-struct OperationTable::Running {
-  Running(OperationType type, Bytes key, const FlowOptions& options, Guide& guide,
-          const Submission& question, Payload what, Done report)
-      : flow(type, std::move(key), options, guide, question),
-        payload(std::move(what)),
-        done(std::move(report)) {}
-
-  /// One call of an attempt.
-  struct Call {
-    NodeId node = 0;
-    std::uint64_t link = 0;
-    rpc::CallId id = 0;
-    bool out = false;
-  };
-
-  bool is_asking() const noexcept { return calls[0].out || calls[1].out; }
-
-  Flow flow;
-  Payload payload;
-  Done done;
-  MonotonicTime began{};       // the call
-  Bytes got;                   // the value of a get
-  Action asked;                // the attempt that is out
-  std::array<Call, 2> calls;   // of this attempt: the first, and its hedge
-  std::uint16_t attempts = 0;  // tells this attempt's answers from those of earlier ones
-  MonotonicTime asked_at{};
-  transport::TimerId timer = 0;  // of a wait, or until the hedge
-  bool waits_for_node = false;
-};
-
-namespace {
 
 // An operation's calls are told apart by their cookie: operation, attempt, first call or hedge.
 constexpr unsigned cookie_bits = 17;
@@ -155,69 +42,56 @@ OperationTable::~OperationTable() {
   links_.stop();
 }
 
-void OperationTable::start(std::uint64_t id, OperationType type, Bytes key, MonotonicTime deadline,
-                           Payload payload, const Submission& question, Done done) {
-  FlowResult refused;
-  if (closed_) {
-    refused.code = ErrorCode::cancelled;
-  } else if (key.empty() && type != OperationType::list) {
-    refused = {.code = ErrorCode::bad_request,
-               .detail = "a key has at least one byte",
-               .submission = {},
-               .version = {}};
-  } else if (key.size() > protocol::limit::key_bytes ||
-             (payload.list.after && payload.list.after->size() > protocol::limit::key_bytes)) {
-    refused.code = ErrorCode::key_too_large;
-  } else if (payload.value.size() > protocol::limit::value_bytes ||
-             payload.expect.bytes().size() > protocol::limit::value_bytes) {
-    refused.code = ErrorCode::value_too_large;
+void OperationTable::start(std::uint64_t id, RequestPtr request, MonotonicTime now,
+                           MonotonicTime deadline) {
+  if (Status taken = closed_ ? fail(ErrorCode::cancelled) : check_limits(*request); !taken) {
+    FlowResult refused;
+    refused.code = taken.error().code;
+    refused.detail = std::move(taken.error().detail);
+    return request->end(refused, {});
   }
-  if (refused.code != ErrorCode::ok) return done(refused, {});
-
   FlowOptions options = config_.flow;
-  options.all_replicas = payload.terms.level == protocol::Level::all;
+  options.all_replicas = request->terms.level == protocol::Level::all;
   // A node gives a missing replica a second before it says so.
-  if (payload.level == protocol::Level::all) options.read_attempt = options.submit_attempt;
-  auto running =
-      std::make_unique<Running>(type, std::move(key), options, static_cast<Guide&>(*this), question,
-                                std::move(payload), std::move(done));
-  const MonotonicTime now = transport_.now();
-  running->began = now;
-  Flow& flow = running->flow;
+  if (request->level == protocol::Level::all) options.read_attempt = options.submit_attempt;
+  const cluster::Token token = cluster::token_of(config_.tenant, request->key);
+  Guide& guide = *this;
+  const auto [place, is_new] =
+      running_.try_emplace(id, id, std::move(request), token, options, guide);
+  GREY_CHECK(is_new);
+  Running& running = place->second;
+  running.began = now;
   counters_.operations.add();
   retries_.on_call();
-  running_.emplace(id, std::move(running));
-  carry_out(id, flow.start(now, deadline), now);
+  carry_out(running, running.flow.start(now, deadline), now);
 }
 
 // Until the operation waits for something or is over.
-void OperationTable::carry_out(std::uint64_t id, Action action, MonotonicTime now) {
-  Running& running = *running_.at(id);
+void OperationTable::carry_out(Running& running, Action action, MonotonicTime now) {
   for (;;) {
     if (action.refresh) links_.refresh();
     switch (action.kind) {
       case Action::Kind::finish:
-        return finish(id);
+        return finish(running.id);
       case Action::Kind::wait:
         if (running.flow.is_asking()) return;  // cancelled: the call's end is awaited
         running.waits_for_node = action.on_node_up;
-        running.timer = transport_.schedule_at(action.at, [this, id] { wake(id); });
+        running.timer = transport_.schedule_at(action.at, [this, id = running.id] { wake(id); });
         return;
       case Action::Kind::send:
-        if (send(id, running, action, now)) return;
+        if (send(running, action, now)) return;
         action = running.flow.on_reply({.end = {ErrorCode::connection_refused, false, false}}, now);
     }
   }
 }
 
-bool OperationTable::send(std::uint64_t id, Running& running, const Action& action,
-                          MonotonicTime now) {
+bool OperationTable::send(Running& running, const Action& action, MonotonicTime now) {
   running.asked = action;
   running.asked_at = now;
   ++running.attempts;
-  if (!call(id, running, 0, action.node)) return false;
+  if (!call(running, 0, action.node)) return false;
   if (action.attempt == AttemptKind::resolve) counters_.resolves.add();
-  if (is_quick_read(running)) arm_hedge(id, running);
+  if (is_quick_read(running)) arm_hedge(running);
   return true;
 }
 
@@ -228,19 +102,19 @@ bool OperationTable::is_quick_read(const Running& running) noexcept {
          type != OperationType::explain;
 }
 
-bool OperationTable::call(std::uint64_t id, Running& running, std::size_t which, NodeId node) {
+bool OperationTable::call(Running& running, std::size_t which, NodeId node) {
   if (closed_) return false;
-  const cluster::RangeId range = map_.range_of(config_.tenant, running.flow.key());
+  const cluster::RangeId range = map_.range_of(running.flow.token());
   const std::uint64_t link = links_.link_to(node, map_.end_of(range));
   rpc::Channel* channel = links_.channel(link);
   if (channel == nullptr) return false;
   const Action& action = running.asked;
   head_.clear();
-  const bool with_value = encode_request(running.flow, running.payload, action,
-                                         running.asked_at - running.began, head_) &&
-                          !running.payload.value.empty();
+  const bool with_value =
+      encode_attempt(*running.request, action, running.asked_at - running.began, head_) &&
+      !running.request->value.empty();
   protocol::Body body{.head = head_, .value = {}};
-  if (with_value) body.value = running.payload.value;
+  if (with_value) body.value = running.request->value;
   rpc::CallOptions options;
   options.method = method_of(running.flow.type(), action.attempt);
   options.deadline = action.at;
@@ -250,29 +124,29 @@ bool OperationTable::call(std::uint64_t id, Running& running, std::size_t which,
   if (action.attempt == AttemptKind::submit) options.idempotency = action.submission.operation;
   Running::Call& made = running.calls[which];
   made = {.node = node, .link = link, .id = 0, .out = true};
-  made.id = channel->call(options, body, *this, cookie_of(id, running.attempts, which));
+  made.id = channel->call(options, body, *this, cookie_of(running.id, running.attempts, which));
   return true;
 }
 
 // A get that waits for longer than nearly all of them do is asked of a second node too; the first
 // answer counts. Never a write: only gets may be done twice.
-void OperationTable::arm_hedge(std::uint64_t id, Running& running) {
+void OperationTable::arm_hedge(Running& running) {
   hedges_.on_get();
   const std::optional<Duration> delay = hedges_.delay();
   if (!delay || running.asked_at + *delay >= running.asked.at) return;
-  running.timer = transport_.schedule_at(running.asked_at + *delay, [this, id] { hedge(id); });
+  running.timer =
+      transport_.schedule_at(running.asked_at + *delay, [this, id = running.id] { hedge(id); });
 }
 
 void OperationTable::hedge(std::uint64_t id) {
-  Running& running = *running_.at(id);
+  Running& running = running_.at(id);
   running.timer = 0;
   const NodeId first = running.calls[0].node;
-  candidates(running.flow.key(), transport_.now(), hedge_candidates_);
-  const auto second = std::find_if(hedge_candidates_.begin(), hedge_candidates_.end(),
-                                   [&](NodeId node) { return node != first; });
-  if (second == hedge_candidates_.end()) return;
+  const std::span<const NodeId> nodes = candidates(running.flow.token(), transport_.now());
+  const auto second = std::ranges::find_if(nodes, [&](NodeId node) { return node != first; });
+  if (second == nodes.end()) return;
   if (!hedges_.try_hedge()) return counters_.hedges_denied.add();
-  if (!call(id, running, 1, *second)) return;
+  if (!call(running, 1, *second)) return;
   running.flow.note_hedge(*second);
   counters_.hedges.add();
 }
@@ -290,7 +164,7 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   const auto found = running_.find(id);
   if (found == running_.end())
     return;  // ended by the other call, or the context is being destroyed
-  Running& running = *found->second;
+  Running& running = found->second;
   if (cookie != cookie_of(id, running.attempts, which) || !running.calls[which].out) return;
   running.calls[which].out = false;
   note_node(running.calls[which].node, reply);
@@ -304,7 +178,7 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   const MonotonicTime now = transport_.now();
   note_latency(running, which, reply, now);
   const FlowReply read = read_reply(running, reply);
-  carry_out(id, running.flow.on_reply(read, now), now);
+  carry_out(running, running.flow.on_reply(read, now), now);
 }
 
 void OperationTable::note_latency(const Running& running, std::size_t which,
@@ -380,46 +254,46 @@ FlowReply OperationTable::read_reply(Running& running, const rpc::Reply& reply) 
     out.end.code = bad;
     return out;
   }
-  book_.note_hint(map_.range_of(config_.tenant, running.flow.key()), hint);
+  book_.note_hint(map_.range_of(running.flow.token()), hint);
   return out;
 }
 
 void OperationTable::wake(std::uint64_t id) {
-  Running& running = *running_.at(id);
+  Running& running = running_.at(id);
   running.timer = 0;
   running.waits_for_node = false;
   const MonotonicTime now = transport_.now();
-  carry_out(id, running.flow.on_wake(now), now);
+  carry_out(running, running.flow.on_wake(now), now);
 }
 
 void OperationTable::wake_all_for_nodes() {
   std::vector<std::uint64_t> waiting;
   for (const auto& [id, running] : running_) {
-    if (running->waits_for_node) waiting.push_back(id);
+    if (running.waits_for_node) waiting.push_back(id);
   }
   std::sort(waiting.begin(), waiting.end());  // first come, first served
   for (const std::uint64_t id : waiting) {
-    transport_.cancel(running_.at(id)->timer);
+    transport_.cancel(running_.at(id).timer);
     wake(id);
   }
 }
 
 void OperationTable::finish(std::uint64_t id) {
   auto node = running_.extract(id);
-  Running& running = *node.mapped();
+  Running& running = node.mapped();
   if (running.timer != 0) transport_.cancel(running.timer);
   if (running.flow.result().code == ErrorCode::outcome_unknown) counters_.outcomes_unknown.add();
-  running.done(running.flow.result(), std::move(running.got));
+  running.request->end(running.flow.result(), std::move(running.got));
 }
 
 bool OperationTable::cancel(std::uint64_t id) {
   const auto found = running_.find(id);
   if (found == running_.end()) return false;
-  Running& running = *found->second;
+  Running& running = found->second;
   const std::array<Running::Call, 2> calls = running.calls;
   transport_.cancel(std::exchange(running.timer, 0));
   const MonotonicTime now = transport_.now();
-  carry_out(id, running.flow.cancel(now), now);
+  carry_out(running, running.flow.cancel(now), now);
   // The last of the calls to end says what became of the operation.
   for (const Running::Call& call : calls) {
     rpc::Channel* channel = call.out ? links_.channel(call.link) : nullptr;
@@ -428,13 +302,14 @@ bool OperationTable::cancel(std::uint64_t id) {
   return true;
 }
 
-void OperationTable::candidates(ByteView key, MonotonicTime now, std::vector<NodeId>& out) {
-  out.clear();
-  if (map_.known() && !closed_) map_.candidates(map_.range_of(config_.tenant, key), now, out);
+std::span<const NodeId> OperationTable::candidates(cluster::Token token, MonotonicTime now) {
+  if (!map_.known() || closed_) return {};
+  map_.candidates(map_.range_of(token), now, candidates_);
+  return candidates_;
 }
 
-protocol::WireWindow OperationTable::window(ByteView key) {
-  return book_.window(map_.range_of(config_.tenant, key));
+protocol::WireWindow OperationTable::window(cluster::Token token) {
+  return book_.window(map_.range_of(token));
 }
 
 OperationId OperationTable::next_operation() { return {config_.client_id, ++next_sequence_}; }
@@ -463,7 +338,10 @@ void OperationTable::shut_down() {
   for (const auto& [id, running] : running_) ids.push_back(id);
   std::sort(ids.begin(), ids.end());
   const MonotonicTime now = transport_.now();
-  for (const std::uint64_t id : ids) carry_out(id, running_.at(id)->flow.cancel(now), now);
+  for (const std::uint64_t id : ids) {
+    Running& running = running_.at(id);
+    carry_out(running, running.flow.cancel(now), now);
+  }
   closed_ = true;
   links_.stop();
   GREY_CHECK(running_.empty());

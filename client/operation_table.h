@@ -4,44 +4,24 @@
 //
 // Only for the loop's thread.
 #pragma once
+#include <array>
 #include <functional>
 #include <memory>
-#include <optional>
+#include <span>
 #include <unordered_map>
 #include <vector>
 
-#include <grey/types.h>
 #include "breaker/retry_budget.h"
 #include "client/config.h"
 #include "client/counters.h"
 #include "client/hedge_policy.h"
 #include "client/links.h"
+#include "client/request.h"
 
 namespace grey::client {
 
 class OperationTable final : private rpc::CallSink, private Guide, private LinkEvents {
  public:
-  /// Reports an operation's end; called once. `value`: of a get, the value; of a list, the answer's
-  /// body, which decodes.
-  using Done = std::move_only_function<void(const FlowResult&, Bytes value)>;
-
-  /// Of a page, beside its prefix.
-  struct ListQuestion {
-    std::optional<Bytes> after;
-    std::uint64_t keys_max = 0;
-    bool with_values = false;
-  };
-
-  /// What a flow does not need to know.
-  struct Payload {
-    SharedBytes value;
-    Expect expect;
-    bool cas_removes = false;
-    protocol::Level level = protocol::Level::majority;  // of reads
-    protocol::WriteTerms terms = {};                    // of writes
-    ListQuestion list;
-  };
-
   /// `transport` outlives the table. `on_topology` (may be empty) is called after a topology was
   /// learnt, the first or a newer one.
   OperationTable(transport::Transport& transport, Config config,
@@ -56,10 +36,8 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   /// Ends everything that is under way, and refuses what comes later with `cancelled`.
   void shut_down();
 
-  /// `id` is not in use. With type resolve, `question` is what it asks about. With type list, `key`
-  /// is the prefix.
-  void start(std::uint64_t id, OperationType type, Bytes key, MonotonicTime deadline,
-             Payload payload, const Submission& question, Done done);
+  /// `id` is not in use. The request may end before this returns.
+  void start(std::uint64_t id, RequestPtr request, MonotonicTime now, MonotonicTime deadline);
   /// False if there is no such operation (any more).
   bool cancel(std::uint64_t id);
   /// Gives up everything that is under way: destroying the result destroys the handlers uncalled.
@@ -74,13 +52,41 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   bool knows_cluster() const noexcept { return map_.known(); }
 
  private:
-  struct Running;
+  struct Running {
+    Running(std::uint64_t number, RequestPtr what, cluster::Token token, const FlowOptions& options,
+            Guide& guide)
+        : id(number),
+          request(std::move(what)),
+          flow(request->type, token, options, guide, request->question) {}
+
+    /// One call of an attempt.
+    struct Call {
+      NodeId node = 0;
+      std::uint64_t link = 0;
+      rpc::CallId id = 0;
+      bool out = false;
+    };
+
+    bool is_asking() const noexcept { return calls[0].out || calls[1].out; }
+
+    const std::uint64_t id;
+    const RequestPtr request;
+    Flow flow;
+    MonotonicTime began{};       // the call
+    Bytes got;                   // the value of a get
+    Action asked;                // the attempt that is out
+    std::array<Call, 2> calls;   // of this attempt: the first, and its hedge
+    std::uint16_t attempts = 0;  // tells this attempt's answers from those of earlier ones
+    MonotonicTime asked_at{};
+    transport::TimerId timer = 0;  // of a wait, or until the hedge
+    bool waits_for_node = false;
+  };
 
   // rpc::CallSink
   void on_reply(std::uint64_t cookie, const rpc::Reply& reply) override;
   // Guide
-  void candidates(ByteView key, MonotonicTime now, std::vector<NodeId>& out) override;
-  protocol::WireWindow window(ByteView key) override;
+  std::span<const NodeId> candidates(cluster::Token token, MonotonicTime now) override;
+  protocol::WireWindow window(cluster::Token token) override;
   OperationId next_operation() override;
   std::uint32_t reply_bytes_full() override;
   Error why_unreachable() override { return links_.why_unreachable(); }
@@ -92,12 +98,12 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
 
   FlowReply read_reply(Running& running, const rpc::Reply& reply);
   void note_node(NodeId node, const rpc::Reply& reply);
-  void carry_out(std::uint64_t id, Action action, MonotonicTime now);
-  bool send(std::uint64_t id, Running& running, const Action& action, MonotonicTime now);
-  bool call(std::uint64_t id, Running& running, std::size_t which, NodeId node);
+  void carry_out(Running& running, Action action, MonotonicTime now);
+  bool send(Running& running, const Action& action, MonotonicTime now);
+  bool call(Running& running, std::size_t which, NodeId node);
   static bool is_quick_read(const Running& running) noexcept;
   void withdraw(Running& running, std::size_t which);
-  void arm_hedge(std::uint64_t id, Running& running);
+  void arm_hedge(Running& running);
   void hedge(std::uint64_t id);
   void note_latency(const Running& running, std::size_t which, const rpc::Reply& reply,
                     MonotonicTime now);
@@ -115,11 +121,11 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   breaker::RetryBudget retries_;
   HedgePolicy hedges_;
   Counters counters_;
-  std::vector<NodeId> hedge_candidates_;  // kept for its memory
-  Bytes head_;                            // of the body being encoded; kept for its memory
+  std::vector<NodeId> candidates_;  // kept for its memory
+  Bytes head_;                      // of the body being encoded; kept for its memory
   std::uint64_t next_sequence_ = 0;
   bool closed_ = false;
-  std::unordered_map<std::uint64_t, std::unique_ptr<Running>> running_;
+  std::unordered_map<std::uint64_t, Running> running_;
 };
 
 }  // namespace grey::client

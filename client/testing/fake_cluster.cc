@@ -380,7 +380,7 @@ NodeId FakeCluster::home_of(ByteView tenant, ByteView key) const {
   GREY_CHECK(map.adopt(info()).has_value());
   for (const auto& node : nodes_) map.set_up(node->id(), true);
   std::vector<NodeId> out;
-  map.candidates(map.range_of(tenant, key), MonotonicTime{}, out);
+  map.candidates(map.range_of(cluster::token_of(tenant, key)), MonotonicTime{}, out);
   return out.front();
 }
 

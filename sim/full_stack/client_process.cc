@@ -84,32 +84,31 @@ ClientProcess::~ClientProcess() = default;
 void ClientProcess::run(const HistoryEvent& operation, Duration timeout, Done done) {
   const MonotonicTime deadline = world_.now() + timeout;
   transport_.post([this, operation, deadline, done = std::move(done)] {
-    table_.start(
-        operation.sequence, type_of(operation.kind), key_bytes(operation.key), deadline,
-        payload_of(operation), {},
+    auto request = client::make_request(
+        type_of(operation.kind), key_bytes(operation.key),
         [this, operation, deadline, done](const client::FlowResult& result, const Bytes& value) {
           on_result(operation, deadline, done, result, value);
         });
+    fill_in(operation, *request);
+    table_.start(operation.sequence, std::move(request), transport_.now(), deadline);
   });
 }
 
-client::OperationTable::Payload ClientProcess::payload_of(const HistoryEvent& operation) {
-  client::OperationTable::Payload payload;
+void ClientProcess::fill_in(const HistoryEvent& operation, client::Request& request) {
   if (operation.written != 0) {
-    payload.value = SharedBytes(text_of(operation.written, profile_.values));
+    request.value = SharedBytes(text_of(operation.written, profile_.values));
   }
-  payload.terms.ttl_ms = operation.ttl_ms;
-  if (operation.async) payload.terms.durability = protocol::Durability::async;
-  if (operation.kind != EventKind::cas) return payload;
-  payload.cas_removes = operation.written == 0;
-  if (operation.expected == 0) return payload;
+  request.terms.ttl_ms = operation.ttl_ms;
+  if (operation.async) request.terms.durability = protocol::Durability::async;
+  if (operation.kind != EventKind::cas) return;
+  request.cas_removes = operation.written == 0;
+  if (operation.expected == 0) return;
   const auto version = records_.versions.find(operation.expected);
   if (version != records_.versions.end() && random_.chance(0.5)) {
-    payload.expect = Expect::version(version->second);
+    request.expect = Expect::version(version->second);
   } else {
-    payload.expect = Expect::value(text_of(operation.expected, profile_.values));
+    request.expect = Expect::value(text_of(operation.expected, profile_.values));
   }
-  return payload;
 }
 
 void ClientProcess::on_result(const HistoryEvent& operation, MonotonicTime deadline,

@@ -46,7 +46,7 @@ class ClientProcess final : public OperationRunner {
   void close_direct_links() { direct_.clear(); }
 
  private:
-  client::OperationTable::Payload payload_of(const HistoryEvent& operation);
+  void fill_in(const HistoryEvent& operation, client::Request& request);
   void on_result(const HistoryEvent& operation, MonotonicTime deadline, const Done& done,
                  const client::FlowResult& result, const Bytes& value);
   void note_timing(const HistoryEvent& operation, MonotonicTime deadline);

@@ -49,16 +49,15 @@ void Lister::ask(Duration timeout) {
   Page page;
   page.after = after_;
   page.asked = world_.now();
-  client::OperationTable::Payload payload;
-  payload.list.after = after_;
-  payload.list.keys_max = random_.between(1, profile_.workload.keys);
-  payload.list.with_values = random_.chance(0.3);
-  table_.start(next_id_++, client::OperationType::list, "key", world_.now() + timeout,
-               std::move(payload), {},
-               [this, page = std::move(page), timeout](const client::FlowResult& result,
-                                                       const Bytes& body) mutable {
-                 on_page(std::move(page), result, body, timeout);
-               });
+  auto done = [this, page = std::move(page), timeout](const client::FlowResult& result,
+                                                      const Bytes& body) mutable {
+    on_page(std::move(page), result, body, timeout);
+  };
+  auto request = client::make_request(client::OperationType::list, "key", std::move(done));
+  request->list.after = after_;
+  request->list.keys_max = random_.between(1, profile_.workload.keys);
+  request->list.with_values = random_.chance(0.3);
+  table_.start(next_id_++, std::move(request), transport_.now(), world_.now() + timeout);
 }
 
 void Lister::on_page(Page page, const client::FlowResult& result, const Bytes& body,
