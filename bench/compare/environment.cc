@@ -9,13 +9,17 @@
 #include <cstdio>
 #include <ctime>
 #include <fstream>
+#include <thread>
 
 #include "bench/compare/core/wording.h"
 #include "bench/compare/load/system_calls.h"
+#include "bench/compare/load/usage.h"
 
 namespace grey::compare {
 
 namespace {
+
+constexpr double busy_percent_max = 10;
 
 /// The first line of what it says to --version.
 std::string version_of(const std::string& program) {
@@ -66,6 +70,19 @@ std::string name_of(long file_system) {
   return "another (" + std::to_string(file_system) + ")";
 }
 
+/// Of the next half second. Not the load average, which remembers the build that has just ended.
+double busy_percent() {
+  const auto before = machine_time();
+  std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  const auto after = machine_time();
+  if (!before || !after || after->all_ticks <= before->all_ticks) return 0;
+  const auto busy_ticks = [](const MachineTime& time) {
+    return static_cast<double>(time.all_ticks - time.idle_ticks - time.stolen_ticks);
+  };
+  return 100 * (busy_ticks(*after) - busy_ticks(*before)) /
+         static_cast<double>(after->all_ticks - before->all_ticks);
+}
+
 }  // namespace
 
 std::string utc_now() {
@@ -94,11 +111,9 @@ std::vector<std::string> warnings_about(const std::string& directory) {
         "The data are in memory (tmpfs): syncing costs nothing, so figures of durable "
         "writes mean nothing.");
   }
-  double load = 0;
-  std::ifstream("/proc/loadavg") >> load;
-  if (load > 0.5) {
-    out.push_back("Other work was on the machine when this began (load " + figure(load) +
-                  "): the figures are noisy.");
+  if (const double busy = busy_percent(); busy > busy_percent_max) {
+    out.push_back("Other work took " + figure(busy) +
+                  " % of the machine when this began: the figures are noisy.");
   }
   if (const std::string& why = SystemCallCounter::obstacle(); !why.empty()) {
     out.push_back("System calls are not counted: " + why + ".");
