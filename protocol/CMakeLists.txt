@@ -5,7 +5,7 @@ grey_module(protocol DEPS base flowcontrol LIBS OpenSSL::Crypto PkgConfig::LZ4
       session_receive.cc session_send.cc wire.cc)
 
 # A binary of its own: it replaces the global allocator to count.
-grey_test(protocol_allocation_test SOURCES testing/allocation_test.cc DEPS protocol)
+grey_test(protocol_allocation_test SOURCES testing/allocation_test.cc DEPS protocol base_testing)
 
 # Writes tests/vectors/protocol_vectors.json.
 grey_program(make_protocol_vectors SOURCES testing/make_vectors.cc DEPS protocol

@@ -3,4 +3,4 @@ grey_module(rpc DEPS base flowcontrol breaker protocol transport TEST_DEPS trans
       connection_requests.cc deadline_wheel.cc)
 
 # A binary of its own: it replaces the global allocator to count.
-grey_test(rpc_allocation_test SOURCES testing/allocation_test.cc DEPS rpc)
+grey_test(rpc_allocation_test SOURCES testing/allocation_test.cc DEPS rpc base_testing)

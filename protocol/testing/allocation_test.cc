@@ -5,36 +5,27 @@
 #include <openssl/crypto.h>
 
 #include <cstdlib>
-#include <new>
 
+#include "base/testing/heap_allocations.h"
 #include "protocol/msgpack_reader.h"
 #include "protocol/msgpack_writer.h"
 #include "protocol/testing/session_pair.h"
 
 namespace {
-std::uint64_t allocations = 0;
+std::uint64_t openssl_allocations = 0;
 
 void* counted_malloc(std::size_t size, const char*, int) {
-  ++allocations;
+  ++openssl_allocations;
   return std::malloc(size);
 }
 void* counted_realloc(void* block, std::size_t size, const char*, int) {
-  ++allocations;
+  ++openssl_allocations;
   return std::realloc(block, size);
 }
 void uncounted_free(void* block, const char*, int) { std::free(block); }
 const bool openssl_is_counted =
     CRYPTO_set_mem_functions(counted_malloc, counted_realloc, uncounted_free) == 1;
 }  // namespace
-
-// Not inlined: g++ would take the pairing of malloc and delete for a mistake.
-[[gnu::noinline]] void* operator new(std::size_t size) {
-  ++allocations;
-  if (void* block = std::malloc(size)) return block;
-  throw std::bad_alloc();
-}
-[[gnu::noinline]] void operator delete(void* block) noexcept { std::free(block); }
-[[gnu::noinline]] void operator delete(void* block, std::size_t) noexcept { std::free(block); }
 
 namespace grey::protocol {
 namespace {
@@ -138,9 +129,9 @@ void expect_no_allocations(const SessionConfig& initiator, const SessionConfig& 
   EchoPair pair(initiator, acceptor);
   ASSERT_TRUE(pair.round_trips(5000, 50)) << "warm-up";
   const std::uint64_t responses_before = pair.initiator_events.responses;
-  const std::uint64_t before = allocations;
+  const std::uint64_t before = heap_allocations() + openssl_allocations;
   const bool ok = pair.round_trips(10'000, 50);
-  const std::uint64_t made = allocations - before;
+  const std::uint64_t made = heap_allocations() + openssl_allocations - before;
   EXPECT_TRUE(ok);
   EXPECT_EQ(pair.initiator_events.responses - responses_before, 10'000u);
   EXPECT_EQ(made, 0u);
@@ -158,14 +149,6 @@ TEST(Allocations, NoneInEncryptedAndCompressedRoundTrips) {
   initiator.encryption = acceptor.encryption = EncryptionMode::required;
   initiator.compress_threshold_bytes = acceptor.compress_threshold_bytes = 64;
   expect_no_allocations(initiator, acceptor);
-}
-
-TEST(Allocations, TheCounterCounts) {
-  const std::uint64_t before = allocations;
-  int* volatile block =
-      new int(1);  // volatile: a compiler may leave out a pair that it sees through
-  delete block;
-  EXPECT_EQ(allocations, before + 1);
 }
 
 }  // namespace

@@ -4,24 +4,9 @@
 // its own, because it replaces operator new.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <new>
-
+#include "base/testing/heap_allocations.h"
 #include "protocol/msgpack_writer.h"
 #include "rpc/connection.h"
-
-namespace {
-std::uint64_t allocations = 0;
-}  // namespace
-
-// Not inlined: g++ would take the pairing of malloc and delete for a mistake.
-[[gnu::noinline]] void* operator new(std::size_t size) {
-  ++allocations;
-  if (void* block = std::malloc(size)) return block;
-  throw std::bad_alloc();
-}
-[[gnu::noinline]] void operator delete(void* block) noexcept { std::free(block); }
-[[gnu::noinline]] void operator delete(void* block, std::size_t) noexcept { std::free(block); }
 
 namespace grey::rpc {
 namespace {
@@ -158,9 +143,9 @@ TEST(Allocations, NonePerCallInTheSteadyState) {
     loop.advance(3ms);
   };
   for (int i = 0; i < 1000; ++i) round(64);  // every buffer finds its size
-  const std::uint64_t before = allocations;
+  const std::uint64_t before = heap_allocations();
   for (int i = 0; i < 1000; ++i) round(64);
-  EXPECT_EQ(allocations - before, 0u);
+  EXPECT_EQ(heap_allocations() - before, 0u);
   EXPECT_EQ(echo.ok, 128'000);
 }
 

@@ -9,7 +9,7 @@
 #include <boost/asio/strand.hpp>
 #include <thread>
 
-#include "transport/asio/count_allocations.h"
+#include "base/testing/heap_allocations.h"
 
 namespace grey::transport::asio {
 namespace {

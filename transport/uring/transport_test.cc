@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "base/check.h"
-#include "transport/uring/count_allocations.h"
+#include "base/testing/heap_allocations.h"
 #include "transport/uring/kernel_check.h"
 #include "transport/uring/socket.h"
 #include "transport/uring/testing/world.h"

@@ -1,0 +1,1 @@
+grey_module(base_testing TEST_LIBS Boost::headers)
