@@ -10,7 +10,9 @@ namespace grey::detail {
 /// outlive the Client object.
 template <typename Work>
 void on_strand(const ClientPtr& client, Work work) {
-  client->strand().execute([client, work = std::move(work)]() mutable { work(*client); });
+  // `client` may lie in a coroutine's frame, which another thread can end before execute() returns.
+  const ClientPtr keep = client;  // NOLINT(performance-unnecessary-copy-initialization)
+  keep->strand().execute([client, work = std::move(work)]() mutable { work(*client); });
 }
 
 }  // namespace grey::detail
