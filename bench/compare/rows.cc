@@ -208,7 +208,7 @@ const std::vector<RowPlan>& row_plans() {
   static const std::vector<RowPlan> plans = [] {
     std::vector<RowPlan> rows;
     add_store_rows(rows);
-  add_shared_client_rows(rows);
+    add_shared_client_rows(rows);
     add_wire_rows(rows);
     rows.push_back({"frozen",
                     "put with one of three nodes frozen, 50 clients",
