@@ -43,21 +43,27 @@ grey_program(compare_grey_server SOURCES servers/grey_server_main.cc
   LIBS spdlog::spdlog)
 grey_program(compare_grpc_server SOURCES servers/grpc_server.cc LIBS compare_messages)
 
+grey_program(grey-compare-client
+  SOURCES client/main.cc client/async_load.cc client/blocking_load.cc load/meter.cc
+          load/system_calls.cc load/usage.cc
+  DEPS base client compare_core load_core LIBS nlohmann_json::nlohmann_json)
+
 grey_program(grey-compare
   SOURCES main.cc environment.cc other_programs.cc processor_watch.cc rows.cc runner.cc systems.cc
           load/meter.cc load/session_load.cc load/stream_load.cc load/system_calls.cc load/usage.cc
           peers/call_load.cc peers/etcd.cc peers/grey_calls.cc peers/grey_cluster.cc
           peers/grey_library.cc peers/grey_server.cc peers/grpc_echo.cc peers/grpc_load.cc
-          peers/limits.cc peers/node_times.cc peers/processes.cc peers/redis.cc peers/transport_load.cc ../bare_ring.cc
-  DEPS base breaker client cluster_ring compare_core dev_cluster load_core protocol rpc transport
+          peers/limits.cc peers/node_times.cc peers/processes.cc peers/program_output.cc
+          peers/redis.cc peers/transport_load.cc ../bare_ring.cc
+  DEPS base breaker cluster_ring compare_core dev_cluster load_core protocol rpc transport
        transport_select
   LIBS CLI11::CLI11 nlohmann_json::nlohmann_json PkgConfig::URING compare_messages)
 add_dependencies(grey-compare greyd compare_bare_server compare_grey_server compare_grpc_server
-  compare_rocksdb_server lanes_bench overload_bench)
+  compare_rocksdb_server grey-compare-client lanes_bench overload_bench)
 
 # Only when asked for by name: `make build` goes on without them.
 set_target_properties(grey-compare compare_bare_server compare_grey_server compare_grpc_server
-  compare_rocksdb_server compare_messages PROPERTIES EXCLUDE_FROM_ALL ON)
+  compare_rocksdb_server compare_messages grey-compare-client PROPERTIES EXCLUDE_FROM_ALL ON)
 
 if(NOT GREY_SANITIZE)  # as greyd
   foreach(server compare_grey_server compare_rocksdb_server)

@@ -71,16 +71,11 @@ std::string name_of(long file_system) {
 }
 
 /// Of the next half second. Not the load average, which remembers the build that has just ended.
-double busy_percent() {
+double busy_percent_now() {
   const auto before = machine_time();
   std::this_thread::sleep_for(std::chrono::milliseconds(500));
   const auto after = machine_time();
-  if (!before || !after || after->all_ticks <= before->all_ticks) return 0;
-  const auto busy_ticks = [](const MachineTime& time) {
-    return static_cast<double>(time.all_ticks - time.idle_ticks - time.stolen_ticks);
-  };
-  return 100 * (busy_ticks(*after) - busy_ticks(*before)) /
-         static_cast<double>(after->all_ticks - before->all_ticks);
+  return before && after ? busy_percent(*before, *after) : 0;
 }
 
 }  // namespace
@@ -111,7 +106,7 @@ std::vector<std::string> warnings_about(const std::string& directory) {
         "The data are in memory (tmpfs): syncing costs nothing, so figures of durable "
         "writes mean nothing.");
   }
-  if (const double busy = busy_percent(); busy > busy_percent_max) {
+  if (const double busy = busy_percent_now(); busy > busy_percent_max) {
     out.push_back("Other work took " + figure(busy) +
                   " % of the machine when this began: the figures are noisy.");
   }

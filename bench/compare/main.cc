@@ -199,7 +199,7 @@ int main(int argc, char** argv) {
                  "peers stay away. For whoever makes it faster")
       ->check(CLI::ExistingDirectory);
   app.add_flag("--duet", arguments.is_duet,
-               "both builds run at once on one processor, and only the servers' processor time is "
+               "both builds run at once on one processor, and only processor time is "
                "compared: tells a few per cent from noise")
       ->needs("--before");
   app.add_option("--etcd", arguments.etcd, "the program, if another one than Debian's")

@@ -1,6 +1,4 @@
-#include <cstdio>
-#include <nlohmann/json.hpp>
-
+#include "bench/compare/peers/program_output.h"
 #include "bench/compare/runner.h"
 
 namespace grey::compare {
@@ -8,21 +6,6 @@ namespace grey::compare {
 namespace {
 
 using nlohmann::json;
-
-/// What a program prints, as JSON; null if it printed none. Its exit status says whether its own
-/// limits were kept, which is judged here anew.
-json output_of(const std::string& command) {
-  std::FILE* pipe = ::popen(command.c_str(), "r");
-  if (pipe == nullptr) return nullptr;
-  std::string text;
-  char buffer[4096];
-  while (const std::size_t size = std::fread(buffer, 1, sizeof buffer, pipe)) {
-    text.append(buffer, size);
-  }
-  ::pclose(pipe);
-  json parsed = json::parse(text, nullptr, false);
-  return parsed.is_discarded() ? json() : parsed;
-}
 
 std::string seconds_of(const RunOptions& options) {
   return std::to_string(std::max<std::int64_t>(1, options.measured / std::chrono::seconds(1)));
@@ -46,7 +29,7 @@ Row run_lanes(const std::string& folder, const RunOptions& options) {
           .limits = {{measure::p999_us, "spinning", "idle", Bound::at_most, 3}}};
   for (int round = 0; round < options.rounds; ++round) {
     options.progress("control: round " + std::to_string(round + 1));
-    const json found = output_of("'" + folder + "/lanes_bench' --json --rounds 1 --seconds " +
+    const json found = output_of(shell_word(folder) + "/lanes_bench --json --rounds 1 --seconds " +
                                  seconds_of(options));
     if (!found.is_object()) {
       row.problems.emplace_back("lanes_bench told nothing");
@@ -67,7 +50,7 @@ Row run_overload(const std::string& folder, const RunOptions& options) {
           .targets = {{measure::share_of_peak, "grey", "", Bound::at_least, 0.85},
                       {measure::p99_us, "grey", "", Bound::at_most, deadline_us}}};
   options.progress("overload: overload_bench");
-  const json found = output_of("'" + folder + "/overload_bench' --json --rounds " +
+  const json found = output_of(shell_word(folder) + "/overload_bench --json --rounds " +
                                std::to_string(options.rounds) + " --seconds " +
                                seconds_of(options) + " 2>/dev/null");
   if (!found.is_object()) {

@@ -1,5 +1,7 @@
 #include "bench/compare/rows.h"
 
+#include <algorithm>
+
 namespace grey::compare {
 
 namespace {
@@ -113,15 +115,28 @@ void add_shared_client_rows(std::vector<RowPlan>& rows) {
   rows.push_back({"put-shared",
                   "durable quorum put, 100 B, one client with 64 under way",
                   shape(Operation::put, 1, 64, 100),
-                  {"grey", "grey-library", "etcd"},
+                  {"grey", "grey-library", "grey-blocking", "etcd"},
                   {},
                   true});
   rows.push_back({"get-shared",
                   "linearizable get, 100 B, one client with 64 under way",
                   shape(Operation::get, 1, 64, 100),
-                  {"grey", "grey-library", "etcd"},
+                  {"grey", "grey-library", "grey-blocking", "etcd"},
                   {},
                   true});
+}
+
+// As in a container whose profile forbids io_uring: some of the rows above, without their goals.
+void add_fallback_rows(std::vector<RowPlan>& rows) {
+  for (const std::string id : {"put", "put-one", "get", "get-one"}) {
+    const RowPlan usual = *std::ranges::find(rows, id, &RowPlan::id);
+    rows.push_back({id + "-asio",
+                    usual.title + ", without io_uring",
+                    usual.shape,
+                    {"grey", "grey-asio", "etcd"},
+                    {},
+                    true});
+  }
 }
 
 void add_wire_rows(std::vector<RowPlan>& rows) {
@@ -209,6 +224,7 @@ const std::vector<RowPlan>& row_plans() {
     std::vector<RowPlan> rows;
     add_store_rows(rows);
     add_shared_client_rows(rows);
+    add_fallback_rows(rows);
     add_wire_rows(rows);
     rows.push_back({"frozen",
                     "put with one of three nodes frozen, 50 clients",

@@ -18,6 +18,7 @@ using std::chrono::milliseconds;
 
 struct Entrant {
   std::string name;
+  Built built;
   std::unique_ptr<System> system;  // null once it has failed
   std::uint64_t operations = 0;    // of its turns so far
 };
@@ -47,8 +48,12 @@ bool settle(const std::vector<pid_t>& processes, Duration patience) {
 std::vector<Target> as_good_as_before(const RowPlan& plan, bool is_duet) {
   std::vector<Target> out;
   for (const std::string& id : plan.systems) {
-    if (!find_system(id).is_grey) continue;
+    const Built built = find_system(id).built;
+    if (built == Built::nothing) continue;
     out.push_back({measure::servers_cpu_us, id, id + "-before", Bound::at_most, 1});
+    if (built == Built::servers_and_client) {
+      out.push_back({measure::generator_cpu_us, id, id + "-before", Bound::at_most, 1});
+    }
     if (is_duet) continue;
     out.push_back({measure::per_second, id, id + "-before", Bound::at_least, 1});
     out.push_back({measure::p99_us, id, id + "-before", Bound::at_most, 1});
@@ -68,7 +73,7 @@ class RowRun {
   Row run() {
     for (const std::string& id : plan_.systems) {
       const SystemKind& kind = find_system(id);
-      if (options_.before && !kind.is_grey) continue;
+      if (options_.before && kind.built == Built::nothing) continue;
       add(kind, options_.programs, "", "");
       if (options_.before) add(kind, *options_.before, "-before", ", before");
     }
@@ -93,7 +98,7 @@ class RowRun {
            const std::string& name_suffix) {
     const std::string id = kind.id + id_suffix, name = kind.name + name_suffix;
     row_.contestants.push_back({.id = id, .name = name});
-    entrants_.push_back({name, start(id, name, kind.make(programs))});
+    entrants_.push_back({name, kind.built, start(id, name, kind.make(programs))});
   }
 
   std::unique_ptr<System> start(const std::string& id, const std::string& name,
@@ -122,7 +127,7 @@ class RowRun {
     Meter meter({.operations = shape.keys + under_way});
     const Status filled = system.drive(shape, meter);
     if (!filled) return "filling it: " + filled.error().message();
-    return meter.failures() > 0 ? "filling it: " + meter.first_failure() : "";
+    return meter.reading().failures > 0 ? "filling it: " + meter.reading().first_failure : "";
   }
 
   // Who works on through the others' turns makes them slow, and so itself look good.
@@ -159,10 +164,10 @@ class RowRun {
     for (std::size_t i = 0; i < count; ++i) {
       Sample sample = end_turn(entrants_[first + i], turns[i]);
       if (count > 1) {  // these are not of one alone
-        for (const char* name :
-             {measure::generator_cpu_us, measure::system_calls, measure::others_percent}) {
-          sample.measures.erase(name);
-        }
+        sample.measures.erase(measure::system_calls);
+        sample.measures.erase(measure::others_percent);
+        if (entrants_[first + i].built == Built::servers)
+          sample.measures.erase(measure::generator_cpu_us);
       }
       row_.contestants[first + i].rounds.push_back(std::move(sample));
     }
@@ -181,9 +186,9 @@ class RowRun {
 
   Sample end_turn(Entrant& entrant, const Turn& turn) {
     if (!turn.meter) return {};
-    const Meter& meter = *turn.meter;
+    const Reading& reading = turn.meter->reading();
     const std::optional<double> distance_ns = core_to_core_ns();
-    entrant.operations += meter.operations();
+    entrant.operations += reading.operations;
     const std::string& name = entrant.name;
     let_settle(name, *entrant.system);
     if (!turn.driven) {
@@ -191,11 +196,11 @@ class RowRun {
       entrant.system.reset();
       return {};
     }
-    if (meter.failures() > 0) {
-      row_.problems.push_back(name + ": " + std::to_string(meter.failures()) +
-                              " operations failed: " + meter.first_failure());
+    if (reading.failures > 0) {
+      row_.problems.push_back(name + ": " + std::to_string(reading.failures) +
+                              " operations failed: " + reading.first_failure);
     }
-    Sample sample = meter.sample();
+    Sample sample = reading.sample;
     if (distance_ns) sample.measures[measure::core_to_core_ns] = *distance_ns;
     sample.measures.merge(entrant.system->own_measures());
     return sample;

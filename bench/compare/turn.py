@@ -9,7 +9,7 @@ import tempfile
 import time
 
 WARM_UP_SECONDS = 1
-USUAL_SYSTEM = "Grey(?!, (client|homes)).*"
+USUAL_SYSTEM = "Grey(?!, (client|homes|blocking)).*"
 
 
 def arguments(description):
@@ -22,6 +22,18 @@ def arguments(description):
     parser.add_argument("--seconds", type=int, default=10)
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path("build/release"))
     return parser
+
+
+def processes_of(comparison):
+    """The ids of the generator and of the servers."""
+    generator, servers = comparison, []
+    for line in subprocess.run(["pgrep", "-a", "-P", str(comparison)], capture_output=True,
+                               text=True, check=True).stdout.splitlines():
+        if "/grey-compare-client " in line:
+            generator = int(line.split()[0])
+        elif "-before/" not in line:  # they may still be busy with what they were filled with
+            servers.append(int(line.split()[0]))
+    return generator, servers
 
 
 def run(given, perf, read):
@@ -38,7 +50,7 @@ def run(given, perf, read):
         command = [program, "--only", given.row, "--rounds", "2", "--seconds", str(given.seconds),
                    "--before", given.build, "--output", folder]
         if given.system == USUAL_SYSTEM:  # what other clusters do at rest would count as its own
-            command += ["--without", "grey-spread,grey-library"]
+            command += ["--without", "grey-spread,grey-library,grey-blocking"]
         recorded = f"{folder}/perf.data"
         turn = re.compile(rf": round 2 of 2 \((?P<ms>\d+) ms\), (?P<name>{given.system})$")
         name = None
@@ -55,13 +67,9 @@ def run(given, perf, read):
                     running.terminate()
                     sys.exit(f"a turn of {found['ms']} ms is too short to record; raise --seconds")
                 time.sleep(WARM_UP_SECONDS)
-                # The other cluster's may still be busy with what it was filled with.
-                servers = [int(line.split()[0]) for line in subprocess.run(
-                    ["pgrep", "-a", "-P", str(running.pid)], capture_output=True, text=True,
-                    check=True).stdout.splitlines() if "-before/" not in line]
-                subprocess.run(["perf", "record", "-q", *perf(running.pid, servers), "-o", recorded,
+                processes = processes_of(running.pid)
+                subprocess.run(["perf", "record", "-q", *perf(*processes), "-o", recorded,
                                 "--", "sleep", str(seconds)], check=True)
-                processes = running.pid, servers
         if not name:
             sys.exit(f"no system of the row {given.row} is called {given.system}")
         report = json.loads(pathlib.Path(folder, "compare.json").read_text())

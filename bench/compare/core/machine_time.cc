@@ -30,6 +30,13 @@ void add_shares(const MachineTime& before, const MachineTime& after, Sample& to)
   to.measures[measure::stolen_percent] = 100 * passed(&MachineTime::stolen_ticks) / all;
 }
 
+double busy_percent(const MachineTime& before, const MachineTime& after) {
+  Sample shares;
+  add_shares(before, after, shares);
+  if (shares.measures.empty()) return 0;
+  return 100 - shares.measures[measure::idle_percent] - shares.measures[measure::stolen_percent];
+}
+
 std::vector<std::string> disturbances_of(const Row& row) {
   constexpr double harmless_percent = 10;
   constexpr std::pair<const char*, const char*> takers[] = {

@@ -23,6 +23,9 @@ std::optional<MachineTime> parse_machine_time(const std::string& line);
 /// Adds measure::idle_percent and measure::stolen_percent, if any time has passed.
 void add_shares(const MachineTime& before, const MachineTime& after, Sample& to);
 
+/// What was neither idle nor stolen; 0 if no time has passed.
+double busy_percent(const MachineTime& before, const MachineTime& after);
+
 /// For the reader of a row, if much of some system's turns went to the host or to the other
 /// systems. That does not meet all alike, so taking turns does not make up for it.
 std::vector<std::string> disturbances_of(const Row& row);

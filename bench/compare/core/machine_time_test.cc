@@ -11,6 +11,12 @@ Sample shares_between(const char* before, const char* after) {
   return sample;
 }
 
+TEST(MachineTime, WhatTheHostTakesIsNobodysWork) {
+  const MachineTime before{.all_ticks = 1000, .idle_ticks = 100, .stolen_ticks = 10};
+  EXPECT_EQ(busy_percent(before, {.all_ticks = 1200, .idle_ticks = 200, .stolen_ticks = 50}), 30);
+  EXPECT_EQ(busy_percent(before, before), 0);
+}
+
 TEST(MachineTime, WaitingForADiskIsIdleAndGuestsCountOnce) {
   const Sample sample =
       shares_between("cpu  1 1 1 1 1 1 1 1 1 1", "cpu  61 11 41 31 21 6 16 21 51 6");

@@ -24,17 +24,18 @@ void Meter::begin(MonotonicTime now) {
 }
 
 void Meter::ended_untimed(std::uint64_t operations) {
-  ended_ += operations;
+  reading_.operations += operations;
   if (phase_ == Phase::measured) untimed_ += operations;
   if (phase_ == Phase::counted) counted_ += operations;
 }
 
 void Meter::failed(std::string_view why) {
-  if (failures_++ == 0) first_failure_ = why;
+  if (reading_.failures++ == 0) reading_.first_failure = why;
 }
 
 bool Meter::is_over(MonotonicTime now) {
-  if (options_.operations > 0 && ended_ + failures_ >= options_.operations) phase_ = Phase::over;
+  if (options_.operations > 0 && reading_.operations + reading_.failures >= options_.operations)
+    phase_ = Phase::over;
   if (now < phase_end_) return phase_ == Phase::over;
   if (phase_ == Phase::warm_up) {
     begin_measured(now);
@@ -42,7 +43,7 @@ bool Meter::is_over(MonotonicTime now) {
     end_measured(now);
   } else if (phase_ == Phase::counted) {
     if (counted_ > 0) {
-      sample_.measures[measure::system_calls] =
+      reading_.sample.measures[measure::system_calls] =
           static_cast<double>(calls_->count()) / static_cast<double>(counted_);
     }
     calls_.reset();
@@ -66,11 +67,11 @@ void Meter::end_measured(MonotonicTime now) {
   const Duration others = processor_time(options_.others) - others_time_;
   const Duration own = own_processor_time() - own_time_;
   if (const auto after = machine_time(); after && machine_time_) {
-    add_shares(*machine_time_, *after, sample_);
+    add_shares(*machine_time_, *after, reading_.sample);
   }
   const auto operations = static_cast<double>(latency_.count() + untimed_);
   const double seconds = in_seconds(now - measured_from_);
-  auto& measures = sample_.measures;
+  auto& measures = reading_.sample.measures;
   measures[measure::per_second] = operations / seconds;
   const auto processors = static_cast<double>(::sysconf(_SC_NPROCESSORS_ONLN));
   measures[measure::others_percent] = 100 * in_seconds(others) / (processors * seconds);
@@ -86,7 +87,7 @@ void Meter::end_measured(MonotonicTime now) {
     measures[measure::p99_us] = microseconds(latency_.percentile(99));
     measures[measure::p999_us] = microseconds(latency_.percentile(99.9));
     for (const double percent : curve_percents()) {
-      sample_.curve_us.push_back(microseconds(latency_.percentile(percent)));
+      reading_.sample.curve_us.push_back(microseconds(latency_.percentile(percent)));
     }
   }
   if (options_.counted <= Duration{0}) {
@@ -99,7 +100,5 @@ void Meter::end_measured(MonotonicTime now) {
   all.push_back(::getpid());
   calls_ = std::make_unique<SystemCallCounter>(all);
 }
-
-Sample Meter::sample() const { return sample_; }
 
 }  // namespace grey::compare

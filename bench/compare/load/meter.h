@@ -39,13 +39,21 @@ struct MeterOptions {
   std::uint64_t operations = 0;
 };
 
+/// What a meter has found.
+struct Reading {
+  Sample sample;                 // once it is over; without operations that failed
+  std::uint64_t operations = 0;  // that succeeded, in all phases
+  std::uint64_t failures = 0;
+  std::string first_failure;
+};
+
 class Meter {
  public:
   explicit Meter(MeterOptions options);
 
   void begin(MonotonicTime now);
   void ended(MonotonicTime asked_at, MonotonicTime now) {
-    ++ended_;
+    ++reading_.operations;
     if (phase_ == Phase::measured) latency_.record(now - asked_at);
     if (phase_ == Phase::counted) ++counted_;
   }
@@ -58,11 +66,10 @@ class Meter {
   /// A store is being filled: nothing is measured.
   bool fills() const noexcept { return options_.operations > 0; }
 
-  /// Once it is over. Failed operations are in no figure but failures().
-  Sample sample() const;
-  std::uint64_t operations() const noexcept { return ended_; }  // of all phases
-  std::uint64_t failures() const noexcept { return failures_; }
-  const std::string& first_failure() const noexcept { return first_failure_; }
+  const MeterOptions& options() const noexcept { return options_; }
+  const Reading& reading() const noexcept { return reading_; }
+  /// In place of a run: that of another process's meter with the same options().
+  void adopt(Reading reading) { reading_ = std::move(reading); }
 
  private:
   enum class Phase { warm_up, measured, counted, over };
@@ -78,12 +85,9 @@ class Meter {
   std::optional<MachineTime> machine_time_;
   load::Histogram latency_;
   std::uint64_t untimed_ = 0;  // in the measured time
-  std::uint64_t ended_ = 0;
   std::uint64_t counted_ = 0;
-  std::uint64_t failures_ = 0;
-  std::string first_failure_;
   std::unique_ptr<SystemCallCounter> calls_;
-  Sample sample_;
+  Reading reading_;
 };
 
 }  // namespace grey::compare

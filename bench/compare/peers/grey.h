@@ -14,6 +14,10 @@ std::unique_ptr<System> make_grey_patient(const Programs& programs);
 std::unique_ptr<System> make_grey_library(const Programs& programs);
 /// The same, but one node does not run while it is under load.
 std::unique_ptr<System> make_grey_frozen(const Programs& programs);
+/// Through the library's blocking calls.
+std::unique_ptr<System> make_grey_blocking(const Programs& programs);
+/// As make_grey(), where io_uring is forbidden.
+std::unique_ptr<System> make_grey_on_asio(const Programs& programs);
 /// Of five and of nine nodes; of three with two event loops each (through the library).
 std::unique_ptr<System> make_grey_5_nodes(const Programs& programs);
 std::unique_ptr<System> make_grey_9_nodes(const Programs& programs);

@@ -16,20 +16,22 @@ namespace {
 struct Form {
   std::size_t nodes = 3;    // with more there are more clients in proportion
   std::string config = {};  // YAML
+  std::string transport = "auto";
   bool library = false;
-  bool frozen = false;  // the home, while under load
-  bool spread = false;  // homes over all nodes
+  bool blocking = false;  // of the library
+  bool frozen = false;    // the home, while under load
+  bool spread = false;    // homes over all nodes
 };
 
 class GreyCluster final : public System {
  public:
-  GreyCluster(const Programs& programs, Form form)
-      : greyd_(programs.greyd), form_(std::move(form)) {}
+  GreyCluster(const Programs& programs, Form form) : programs_(programs), form_(std::move(form)) {}
 
   Status start(const std::string& directory) override {
-    auto cluster = dev::DevCluster::make({.greyd = greyd_,
+    auto cluster = dev::DevCluster::make({.greyd = programs_.greyd,
                                           .directory = directory,
                                           .nodes = form_.nodes,
+                                          .transport = form_.transport,
                                           .extra_config = form_.config,
                                           .preferred_homes = preferred_homes()});
     if (!cluster) return std::unexpected(cluster.error());
@@ -61,8 +63,9 @@ class GreyCluster final : public System {
     const std::vector<std::uint16_t> asked =
         freezes ? std::vector<std::uint16_t>() : admin_ports_;  // a frozen node says nothing
     const NodeTimes before = node_times(asked);
-    const Status driven = form_.library ? drive_library(endpoints_, shape, meter)
-                                        : drive_store(topology_, shape, versions_, meter);
+    const Status driven = form_.library
+                              ? drive_library(programs_, endpoints_, form_.blocking, shape, meter)
+                              : drive_store(topology_, shape, versions_, meter);
     stages_ = stages_between(before, node_times(asked));
     if (freezes) {
       if (Status thawed = cluster_->thaw(home); !thawed) return thawed;
@@ -90,7 +93,7 @@ class GreyCluster final : public System {
     return drive_store(topology_, shape, versions_, meter);
   }
 
-  const std::string greyd_;
+  const Programs programs_;
   const Form form_;
   std::optional<dev::DevCluster> cluster_;
   std::vector<std::string> endpoints_;
@@ -115,6 +118,12 @@ std::unique_ptr<System> make_grey_patient(const Programs& programs) {
 }
 std::unique_ptr<System> make_grey_library(const Programs& programs) {
   return make(programs, {.library = true});
+}
+std::unique_ptr<System> make_grey_blocking(const Programs& programs) {
+  return make(programs, {.library = true, .blocking = true});
+}
+std::unique_ptr<System> make_grey_on_asio(const Programs& programs) {
+  return make(programs, {.transport = "asio"});
 }
 std::unique_ptr<System> make_grey_frozen(const Programs& programs) {
   return make(programs, {.library = true, .frozen = true});

@@ -1,95 +1,22 @@
 #include "bench/compare/peers/grey_library.h"
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <deque>
-
-#include <grey/client.h>
+#include "bench/compare/client/order.h"
+#include "bench/compare/peers/program_output.h"
 
 namespace grey::compare {
 
-namespace {
-
-class LibraryLoad {
- public:
-  LibraryLoad(const std::vector<std::string>& endpoints, const Shape& shape, Meter& meter)
-      : shape_(shape), meter_(meter), keys_(shape), value_(shape.value_bytes, 'v') {
-    for (int i = 0; i < shape.connections; ++i) {
-      clients_.emplace_back(context_, Options{.seeds = endpoints, .tenant = "compare"});
-    }
+Status drive_library(const Programs& programs, const std::vector<std::string>& endpoints,
+                     bool is_blocking, const Shape& shape, Meter& meter) {
+  const std::string program = programs.folder + "/grey-compare-client";
+  const nlohmann::json order = Order{endpoints, shape, meter.options(), is_blocking};
+  try {
+    meter.adopt(output_of(shell_word(program) + " " + shell_word(order.dump())).get<Reading>());
+    return {};
+  } catch (const nlohmann::json::exception&) {
+    return fail(
+        ErrorCode::usage,
+        program + " told no figures; if that build is too old to have it, copy this one's there");
   }
-
-  void run() {
-    // One operation of each client first: its connections are not what is measured.
-    for (Client& client : clients_) ask(client);
-    run_until_idle();
-    meter_.begin(clock_.now());
-    begun_ = true;
-    for (Client& client : clients_) {
-      for (int i = 0; i < shape_.depth; ++i) ask(client);
-    }
-    tick();
-    while (!over_) context_.run_one();
-    run_until_idle();
-  }
-
- private:
-  // Not a look at the clock after each handler, of which an operation has several.
-  void tick() {
-    over_ = meter_.is_over(clock_.now());
-    if (over_) return;
-    timer_.expires_after(std::chrono::milliseconds(5));
-    timer_.async_wait([this](const boost::system::error_code&) { tick(); });
-  }
-  void run_until_idle() {
-    while (outstanding_ > 0) context_.run_one_for(std::chrono::milliseconds(5));
-  }
-  void ask(Client& client) {
-    ++outstanding_;
-    const MonotonicTime asked_at = clock_.now();
-    if (shape_.operation == Operation::get) {
-      client.async_get(
-          Bytes(key_name(keys_.next())),
-          [this, &client, asked_at](const boost::system::error_code& error, const GetResult&) {
-            hear(client, asked_at, error);
-          });
-    } else {
-      client.async_put(
-          Bytes(key_name(keys_.next())), value_,
-          [this, &client, asked_at](const boost::system::error_code& error, const WriteResult&) {
-            hear(client, asked_at, error);
-          });
-    }
-  }
-  void hear(Client& client, MonotonicTime asked_at, const boost::system::error_code& error) {
-    --outstanding_;
-    if (!begun_) return;
-    if (error) {
-      meter_.failed(error.message());
-    } else {
-      meter_.ended(asked_at, clock_.now());
-    }
-    if (!over_) ask(client);
-  }
-
-  const Shape shape_;
-  Meter& meter_;
-  KeyOrder keys_;
-  const std::string value_;
-  const SystemClock clock_;
-  boost::asio::io_context context_{1};
-  boost::asio::steady_timer timer_{context_};
-  std::deque<Client> clients_;
-  std::size_t outstanding_ = 0;
-  bool begun_ = false;
-  bool over_ = false;
-};
-
-}  // namespace
-
-Status drive_library(const std::vector<std::string>& endpoints, const Shape& shape, Meter& meter) {
-  LibraryLoad(endpoints, shape, meter).run();
-  return {};
 }
 
 }  // namespace grey::compare

@@ -1,16 +1,15 @@
-// Load through the client library, as a program would make it: one Client for each connection of
-// the shape, all on one thread.
+// Load through the client library: has a build's grey-compare-client make it.
 #pragma once
 #include <string>
 #include <vector>
 
-#include "base/error.h"
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/peers/system.h"
 
 namespace grey::compare {
 
-/// Puts and gets.
-Status drive_library(const std::vector<std::string>& endpoints, const Shape& shape, Meter& meter);
+/// Puts and gets; `is_blocking`: with a thread for each that is under way. Fails if the program is
+/// missing, or does not fit this one.
+Status drive_library(const Programs& programs, const std::vector<std::string>& endpoints,
+                     bool is_blocking, const Shape& shape, Meter& meter);
 
 }  // namespace grey::compare

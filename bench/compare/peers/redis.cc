@@ -149,7 +149,7 @@ class Redis final : public System {
       Meter meter({.operations = 1});
       const Shape once{.connections = 1};
       if (Status ran = run_stream_load({port_}, once, asking, meter); !ran) return ran;
-      if (meter.failures() == 0) return {};
+      if (meter.reading().failures == 0) return {};
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
     return fail(ErrorCode::connect_timeout, "the replicas of Redis do not follow");

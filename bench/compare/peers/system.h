@@ -37,12 +37,15 @@ struct Programs {
   std::string redis = "/usr/bin/redis-server";
 };
 
+/// What of a system is Grey's, and can be held against that of another build.
+enum class Built : std::uint8_t { nothing, servers, servers_and_client };
+
 struct SystemKind {
   std::string id;
   std::string name;      // for people: "etcd 3.4"
   std::string settings;  // how it is run, and why so
   std::unique_ptr<System> (*make)(const Programs& programs) = nullptr;
-  bool is_grey = false;  // a build of Grey can be held against another one
+  Built built = Built::nothing;
 };
 
 /// All of them.
