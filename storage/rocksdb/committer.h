@@ -6,6 +6,8 @@
 // that they come from, if it can do that without waiting (committer_on_loop.cc): no thread has to
 // be woken before a completion, and RocksDB gets them after it (unapplied_groups.h). Whoever has
 // the turn has the journal, too.
+//
+// The thread writes only when RocksDB has all that was answered: so no reader waits for a sync.
 #pragma once
 #include <rocksdb/db.h>
 #include <rocksdb/types.h>

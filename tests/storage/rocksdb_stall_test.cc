@@ -154,5 +154,39 @@ TEST_P(RocksDbStalls, TheLoopWaitsForNobodyWhenTheDeviceIsFullAndHasRoomAgain) {
 
 INSTANTIATE_TEST_SUITE_P(Writer, RocksDbStalls, ::testing::Bool(), writer_name);
 
+// Who makes answered commits readable must not wait for the journal while there are any.
+class RocksDbStalledJournal : public RocksDbWriters {
+ protected:
+  RocksDbStalledJournal() {
+    options_.file_system = std::make_shared<StallingFileSystem>(
+        disk_, [this](const std::string& call, const std::string& path) {
+          if (kind_of(call, path) != "sync .journal" || !is_armed_.exchange(false)) return;
+          executor_.post_from_any_thread([this] { has_stalled_ = true; });
+          // The time only ends what would be a deadlock.
+          EXPECT_EQ(go_on_.get_future().wait_for(std::chrono::seconds(10)),
+                    std::future_status::ready);
+        });
+  }
+  ~RocksDbStalledJournal() override { engine_.reset(); }
+
+  std::atomic<bool> is_armed_ = false;
+  bool has_stalled_ = false;
+  std::promise<void> go_on_;
+};
+
+TEST_P(RocksDbStalledJournal, WhatWasAnsweredIsReadMeanwhile) {
+  for (int number = 0; number < 10; ++number) ASSERT_EQ(commit(number), ErrorCode::ok);
+  is_armed_ = true;
+  start_commit(10, GetParam() ? 9000 : 10);  // one that the thread writes
+  executor_.run_until([&] { return has_stalled_; });
+  EXPECT_TRUE(holds(9));
+  EXPECT_FALSE(holds(10));
+  go_on_.set_value();
+  await_outcomes(11);
+  EXPECT_TRUE(holds(10));
+}
+
+INSTANTIATE_TEST_SUITE_P(Writer, RocksDbStalledJournal, ::testing::Bool(), writer_name);
+
 }  // namespace
 }  // namespace grey::storage
