@@ -57,7 +57,8 @@ void start_write(const ClientPtr& client, std::uint64_t id, OperationType type, 
     return result.code;
   };
   const std::size_t value_bytes = change.value.size() + expect.bytes().size();
-  auto request = admit(client, type, std::move(key), value_bytes, std::move(completion), report);
+  auto request =
+      admit(client->admission(), type, std::move(key), value_bytes, std::move(completion), report);
   if (!request) return;
   if (leaves_value) request->value = SharedBytes(std::move(change.value));
   request->expect = std::move(expect);
@@ -92,8 +93,8 @@ void start_get(const ClientPtr& client, std::uint64_t id, std::string key, GetOp
     }
     return result.code;
   };
-  auto request =
-      admit(client, OperationType::get, std::move(key), 0, std::move(completion), report);
+  auto request = admit(client->admission(), OperationType::get, std::move(key), 0,
+                       std::move(completion), report);
   if (!request) return;
   request->level = level_of(options.level);
   submit(client, id, std::move(request), {options.timeout});
@@ -109,8 +110,8 @@ void start_exists(const ClientPtr& client, std::uint64_t id, std::string key, Ge
     out.stale_read = stale_read;
     return result.code == ErrorCode::not_found ? ErrorCode::ok : result.code;
   };
-  auto request =
-      admit(client, OperationType::exists, std::move(key), 0, std::move(completion), report);
+  auto request = admit(client->admission(), OperationType::exists, std::move(key), 0,
+                       std::move(completion), report);
   if (!request) return;
   request->level = level_of(options.level);
   submit(client, id, std::move(request), {options.timeout});
@@ -140,8 +141,8 @@ void start_resolve(const ClientPtr& client, std::uint64_t id, std::string key, W
     out.resolution = static_cast<Resolution>(result.resolution);
     return result.code;
   };
-  auto request =
-      admit(client, OperationType::resolve, std::move(key), 0, std::move(completion), report);
+  auto request = admit(client->admission(), OperationType::resolve, std::move(key), 0,
+                       std::move(completion), report);
   if (!request) return;
   request->question = submission_of(token);
   submit(client, id, std::move(request), options);

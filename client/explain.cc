@@ -71,7 +71,7 @@ void start_explain(const ClientPtr& client, std::uint64_t id, std::string key,
     if (result.code == ErrorCode::ok) out = result_of(body);
     return result.code;
   };
-  auto request = admit(client, client::OperationType::explain, std::move(key), 0,
+  auto request = admit(client->admission(), client::OperationType::explain, std::move(key), 0,
                        std::move(completion), report);
   if (request) submit(client, id, std::move(request), options);
 }

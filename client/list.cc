@@ -5,6 +5,7 @@
 #include "client/client_impl.h"
 #include "client/convert.h"
 #include "client/on_strand.h"
+#include "client/submit.h"
 #include "protocol/list_messages.h"
 
 namespace grey::detail {
@@ -25,27 +26,15 @@ ListPage page_of(const Bytes& body) {
   return page;
 }
 
-using PageDone =
-    std::move_only_function<void(const boost::system::error_code& error, ListPage page)>;
-
 void ask_for_page(ClientImpl& impl, std::uint64_t id, std::string prefix,
-                  const ListOptions& options, PageDone done) {
-  auto ticket = impl.admission().enter(prefix.size());
-  if (!ticket) {
-    ListPage refused;
-    refused.detail = "too many operations or bytes under way in this client";
-    return done(to_error_code(ErrorCode::overloaded), std::move(refused));
-  }
-  auto report = [done = std::move(done), ticket = std::move(*ticket)](
-                    const client::FlowResult& result, const Bytes& body) mutable {
-    ticket.release();
-    ListPage page;
+                  const ListOptions& options, CompletionPtr<ListPage> completion) {
+  const auto report = [](const client::FlowResult& result, const Bytes& body, ListPage& page) {
     if (result.code == ErrorCode::ok) page = page_of(body);
-    page.detail = result.detail;
-    done(to_error_code(result.code), std::move(page));
+    return result.code;
   };
-  auto request =
-      client::make_request(client::OperationType::list, std::move(prefix), std::move(report));
+  auto request = admit(impl.admission(), client::OperationType::list, std::move(prefix), 0,
+                       std::move(completion), report);
+  if (!request) return;
   request->list = {options.after, options.page_keys, options.values};
   impl.start(id, std::move(request), {.timeout = options.timeout});
 }
@@ -68,8 +57,7 @@ class Walk final : public Composite, public std::enable_shared_from_this<Walk> {
   void ask() {
     page_id_ = impl_.new_operation();
     ask_for_page(impl_, page_id_, prefix_, options_,
-                 [self = shared_from_this()](const boost::system::error_code& error,
-                                             ListPage page) { self->on_page(error, page); });
+                 std::make_unique<PageHeard>(shared_from_this()));
   }
   void cancel() override {
     cancelled_ = true;
@@ -77,6 +65,18 @@ class Walk final : public Composite, public std::enable_shared_from_this<Walk> {
   }
 
  private:
+  /// Unlike a program's handler it runs at once, on the strand.
+  class PageHeard final : public Completion<ListPage> {
+   public:
+    explicit PageHeard(std::shared_ptr<Walk> walk) : walk_(std::move(walk)) {}
+    void complete(const boost::system::error_code& error, ListPage page) override {
+      walk_->on_page(error, page);
+    }
+
+   private:
+    const std::shared_ptr<Walk> walk_;
+  };
+
   void on_page(const boost::system::error_code& error, ListPage& page) {
     page_id_ = 0;
     if (error) {
@@ -129,11 +129,7 @@ void start_list(const ClientPtr& client, std::uint64_t id, std::string prefix, L
                 CompletionPtr<ListPage> completion) {
   on_strand(client, [id, prefix = std::move(prefix), options = std::move(options),
                      completion = std::move(completion)](ClientImpl& impl) mutable {
-    ask_for_page(impl, id, std::move(prefix), options,
-                 [completion = std::move(completion)](const boost::system::error_code& error,
-                                                      ListPage page) {
-                   completion->complete(error, std::move(page));
-                 });
+    ask_for_page(impl, id, std::move(prefix), options, std::move(completion));
   });
 }
 

@@ -13,9 +13,9 @@ namespace grey::detail {
 /// gets what `report(flow's result, got, Result&)` fills in, with the code that it returns.
 /// Null if there is no room: the operation has been refused then.
 template <typename Result, typename Report>
-client::RequestPtr admit(const ClientPtr& client, client::OperationType type, Bytes&& key,
+client::RequestPtr admit(client::Admission& admission, client::OperationType type, Bytes&& key,
                          std::size_t value_bytes, CompletionPtr<Result> completion, Report report) {
-  auto ticket = client->admission().enter(key.size() + value_bytes);
+  auto ticket = admission.enter(key.size() + value_bytes);
   if (!ticket) {
     Result refused;
     refused.detail = "too many operations or bytes under way in this client";
