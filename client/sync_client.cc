@@ -1,12 +1,12 @@
 #include <grey/sync_client.h>
 
 #include <boost/asio/io_context.hpp>
-#include <future>
 #include <memory>
 #include <optional>
 #include <thread>
 #include <utility>
 
+#include "client/done_signal.h"
 #include "client/orphan_threads.h"
 
 namespace grey {
@@ -39,15 +39,15 @@ class SyncClient::Impl {
       refused.detail = "a blocking call inside a handler of the client's own thread";
       return refused;
     }
-    std::promise<std::pair<boost::system::error_code, Result>> promise;
-    auto future = promise.get_future();
-    // The handler owns the promise, so that it outlives set_value().
-    start([promise = std::move(promise)](boost::system::error_code error, Result result) mutable {
-      promise.set_value({error, std::move(result)});
+    Result result;
+    client::DoneSignal done;
+    start([&](boost::system::error_code error, Result got) {
+      ec = error;
+      result = std::move(got);
+      done.give();
     });
-    auto [error, result] = future.get();
-    ec = error;
-    return std::move(result);
+    done.wait();
+    return result;
   }
 
  private:

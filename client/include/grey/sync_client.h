@@ -4,6 +4,7 @@
 // Thread-safety: all members may be called from any thread at the same time, except construction
 // and destruction. Handlers of operations that were started through async() run on the client's
 // thread: a blocking call from there is refused with errc::usage, since it would wait for itself.
+// Neither a signal nor pthread_cancel() ends a call: its time-out does.
 //
 // Destruction ends what async() started (as Client's does) and waits for the thread to end, which
 // waits for nothing but the handlers that are running; no blocking call may be under way. From
