@@ -124,6 +124,12 @@ void add_shared_client_rows(std::vector<RowPlan>& rows) {
                   {"grey", "grey-library", "grey-blocking", "etcd"},
                   {},
                   true});
+  rows.push_back({"get-alone",
+                  "linearizable get, 100 B, one client with one under way",
+                  shape(Operation::get, 1, 1, 100),
+                  {"grey", "grey-library", "grey-blocking", "etcd"},
+                  {},
+                  true});
 }
 
 // As in a container whose profile forbids io_uring: some of the rows above, without their goals.

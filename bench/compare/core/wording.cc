@@ -16,6 +16,7 @@ std::string name_of(const char* measure) {
   if (name == measure::p99_us) return "p99";
   if (name == measure::p999_us) return "p99.9";
   if (name == measure::servers_cpu_us) return "CPU of the servers per operation";
+  if (name == measure::generator_cpu_us) return "CPU of the client per operation";
   if (name == measure::system_calls) return "system calls per operation";
   if (name == measure::share_of_peak) return "part of the peak";
   return name;
