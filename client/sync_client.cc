@@ -6,7 +6,7 @@
 #include <thread>
 #include <utility>
 
-#include "client/done_signal.h"
+#include "base/done_signal.h"
 #include "client/orphan_threads.h"
 
 namespace grey {
@@ -40,7 +40,7 @@ class SyncClient::Impl {
       return refused;
     }
     Result result;
-    client::DoneSignal done;
+    DoneSignal done;
     start([&](boost::system::error_code error, Result got) {
       ec = error;
       result = std::move(got);

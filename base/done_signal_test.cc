@@ -1,4 +1,4 @@
-#include "client/done_signal.h"
+#include "base/done_signal.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <memory>
 #include <thread>
 
-namespace grey::client {
+namespace grey {
 namespace {
 
 TEST(DoneSignal, MayBeDestroyedByWhoHasWaited) {
@@ -51,4 +51,4 @@ TEST(DoneSignal, NeitherSignalsNorCancellationEndTheWait) {
 }
 
 }  // namespace
-}  // namespace grey::client
+}  // namespace grey

@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 
-namespace grey::client {
+namespace grey {
 
 class DoneSignal {
  public:
@@ -31,4 +31,4 @@ class DoneSignal {
   sem_t semaphore_{};
 };
 
-}  // namespace grey::client
+}  // namespace grey
