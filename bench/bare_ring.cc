@@ -69,11 +69,10 @@ void BareRing::send(BareConnection& connection) {
 
 void BareRing::sent(BareConnection& connection, int result) {
   connection.sending = false;
-  if (result < 0) {
+  if (result != static_cast<int>(connection.in_flight.size())) {
     connection.over = true;  // the receive says so, too
     return;
   }
-  GREY_CHECK(result == static_cast<int>(connection.in_flight.size()));
   send(connection);
 }
 
@@ -111,13 +110,21 @@ void BareRing::give_back(std::uint16_t buffer) {
   io_uring_buf_ring_advance(entries_, 1);
 }
 
-int connect_to(std::uint16_t port) {
+int try_connect_to(std::uint16_t port) {
   const int descriptor = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   const sockaddr_in address = loopback(port);
   GREY_CHECK(descriptor >= 0);
-  GREY_CHECK(::connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address) ==
-             0);
+  if (::connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+    ::close(descriptor);
+    return -1;
+  }
   set_no_delay(descriptor);
+  return descriptor;
+}
+
+int connect_to(std::uint16_t port) {
+  const int descriptor = try_connect_to(port);
+  GREY_CHECK(descriptor >= 0);
   return descriptor;
 }
 

@@ -102,6 +102,8 @@ class BareRing {
 /// Connects to a port of the loopback interface, or listens on one (0: any that is free).
 int connect_to(std::uint16_t port);
 int listen_on(std::uint16_t port);
+/// -1 if nobody listens, which a ring takes for a connection whose peer has gone.
+int try_connect_to(std::uint16_t port);
 std::uint16_t port_of(int socket);
 /// Small messages leave at once.
 void set_no_delay(int socket);

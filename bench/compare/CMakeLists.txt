@@ -1,6 +1,7 @@
-# Grey beside its peers (`make compare`). What a comparison has found is a module like any other; the
-# rest needs the peers' libraries, which nothing of the product may ever see.
+# Grey beside its peers (`make compare`). How it is measured and what was found are modules like any
+# other; the rest needs the peers' libraries, which nothing of the product may ever see.
 add_subdirectory(core)
+add_subdirectory(run)
 
 option(GREY_COMPARE "Build the comparison with the peers (tools/install-deps.sh compare)" OFF)
 if(NOT GREY_COMPARE)
@@ -44,18 +45,17 @@ grey_program(compare_grey_server SOURCES servers/grey_server_main.cc
 grey_program(compare_grpc_server SOURCES servers/grpc_server.cc LIBS compare_messages)
 
 grey_program(grey-compare-client
-  SOURCES client/main.cc client/async_load.cc client/blocking_load.cc load/meter.cc
-          load/system_calls.cc load/usage.cc
-  DEPS base client compare_core load_core LIBS nlohmann_json::nlohmann_json)
+  SOURCES client/main.cc client/async_load.cc client/blocking_load.cc
+  DEPS base client compare_core compare_run LIBS nlohmann_json::nlohmann_json)
 
 grey_program(grey-compare
-  SOURCES main.cc environment.cc other_programs.cc processor_watch.cc rows.cc runner.cc systems.cc
-          load/meter.cc load/session_load.cc load/stream_load.cc load/system_calls.cc load/usage.cc
+  SOURCES main.cc environment.cc other_programs.cc rows.cc systems.cc
+          load/session_load.cc load/stream_load.cc
           peers/call_load.cc peers/etcd.cc peers/grey_calls.cc peers/grey_cluster.cc
           peers/grey_library.cc peers/grey_server.cc peers/grpc_echo.cc peers/grpc_load.cc
           peers/limits.cc peers/node_times.cc peers/processes.cc peers/program_output.cc
           peers/redis.cc peers/transport_load.cc ../bare_ring.cc
-  DEPS base breaker cluster_ring compare_core dev_cluster load_core protocol rpc transport
+  DEPS base breaker cluster_ring compare_core compare_run dev_cluster protocol rpc transport
        transport_select
   LIBS CLI11::CLI11 nlohmann_json::nlohmann_json PkgConfig::URING compare_messages)
 add_dependencies(grey-compare greyd compare_bare_server compare_grey_server compare_grpc_server

@@ -12,8 +12,8 @@
 #include <thread>
 
 #include "bench/compare/core/wording.h"
-#include "bench/compare/load/system_calls.h"
-#include "bench/compare/load/usage.h"
+#include "bench/compare/run/system_calls.h"
+#include "bench/compare/run/usage.h"
 
 namespace grey::compare {
 

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "bench/compare/core/report.h"
-#include "bench/compare/peers/system.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 

@@ -1,8 +1,8 @@
 // grey-compare: Grey and its peers side by side on this machine, in the same minutes, under the
 // same load. Prints the tables, and writes compare.json, compare.md and compare.html.
 //
-// Exit status 0 if every row was measured, whatever was found; 10 with --strict and a target
-// missed.
+// Exit status 0 if every target was measured in every round, whatever was found, else 9; 10 with
+// --strict and a target missed.
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -17,9 +17,11 @@
 #include "base/seconds.h"
 #include "bench/compare/core/wording.h"
 #include "bench/compare/environment.h"
-#include "bench/compare/processor_watch.h"
+#include "bench/compare/other_programs.h"
 #include "bench/compare/rows.h"
-#include "bench/compare/runner.h"
+#include "bench/compare/run/processor_watch.h"
+#include "bench/compare/run/runner.h"
+#include "bench/compare/systems.h"
 #include "bench/processors.h"
 
 namespace grey::compare {
@@ -96,7 +98,7 @@ std::vector<Row> run_rows(const Arguments& arguments, const RunOptions& options,
   for (const RowPlan& plan : row_plans()) {
     const bool named = !arguments.only.empty();
     if (!wanted(plan.id) || (plan.is_long && !named && !arguments.with_long)) continue;
-    rows.push_back(run_row(plan, options));
+    rows.push_back(run_row(plan, system_kinds(), options));
   }
   if (options.before) return rows;
   if (wanted(control_row)) rows.push_back(run_lanes(bench_folder, options));
@@ -119,7 +121,7 @@ int run(const Arguments& arguments) {
   options.programs.redis = fs::absolute(arguments.redis);
   if (!arguments.before.empty()) options.before = programs_in(fs::absolute(arguments.before));
   options.is_duet = arguments.is_duet;
-  options.directory = output / "data";
+  options.directory = output / "grey-compare-data";  // is removed: no name of the user's
   options.without = arguments.without;
   options.keys = arguments.keys;
   options.rounds = arguments.rounds;
@@ -161,7 +163,7 @@ int run(const Arguments& arguments) {
   for (const Row& row : report.rows) {
     for (const Target& target : row.targets) {
       all_met = all_met && is_met(row, target);
-      all_measured = all_measured && found(row, target).rounds > 0;
+      all_measured = all_measured && is_complete(row, target);
     }
   }
   if (!all_measured) return 9;

@@ -1,5 +1,6 @@
+#include "bench/compare/other_programs.h"
+
 #include "bench/compare/peers/program_output.h"
-#include "bench/compare/runner.h"
 
 namespace grey::compare {
 
@@ -33,6 +34,7 @@ Row run_lanes(const std::string& folder, const RunOptions& options) {
                                  seconds_of(options));
     if (!found.is_object()) {
       row.problems.emplace_back("lanes_bench told nothing");
+      for (Contestant& contestant : row.contestants) contestant.rounds.emplace_back();
       break;
     }
     row.contestants[0].rounds.push_back(latencies_of(found.at("bulk_lane_full")));

@@ -1,7 +1,5 @@
-// Every system that takes part, and how it is run.
-#include <algorithm>
+#include "bench/compare/systems.h"
 
-#include "base/check.h"
 #include "bench/compare/peers/etcd.h"
 #include "bench/compare/peers/grey.h"
 #include "bench/compare/peers/grpc_echo.h"
@@ -11,6 +9,7 @@
 namespace grey::compare {
 
 const std::vector<SystemKind>& system_kinds() {
+  constexpr std::uint64_t many_keys = 10'000'000;
   static const std::vector<SystemKind> kinds = {
       {"grey", "Grey",
        "Three greyd with default settings (one event loop each, synced writes on a majority), but "
@@ -47,9 +46,11 @@ const std::vector<SystemKind>& system_kinds() {
        Built::servers},
       {"grey-2-shards", "Grey, 2 shards", "Three greyd with cores: 2, through the client library.",
        make_grey_2_shards, Built::servers_and_client},
+      // Filled faster than tables are merged, a replica would fall behind, and be repaired in the
+      // rounds.
       {"grey-10m-keys", "Grey, 10 M keys",
-       "As Grey, with ten million keys in place of ten thousand.", make_grey_10m_keys,
-       Built::servers},
+       "As Grey, with ten million keys in place of ten thousand.", make_grey, Built::servers,
+       many_keys, 1},
       {"grey-memory", "Grey, memory engine",
        "One node, the whole of it but RocksDB, on the memory engine.", make_grey_memory,
        Built::servers},
@@ -89,7 +90,7 @@ const std::vector<SystemKind>& system_kinds() {
        make_skeleton_with_rocksdb},
       {"skeleton-10m-keys", "skeleton with RocksDB, 10 M keys",
        "The same with ten million keys. It never reads, and has no index of names.",
-       make_skeleton_10m_keys},
+       make_skeleton_with_rocksdb, Built::nothing, many_keys, 16},
       {"formats", "skeleton in Grey's formats",
        "The skeleton quorum, asked by Grey's generator in Grey's protocol. The leader alone makes "
        "a "
@@ -117,14 +118,6 @@ const std::vector<SystemKind>& system_kinds() {
        "One after the other, into a file that has its size already.", make_bare_disk},
   };
   return kinds;
-}
-
-const SystemKind& find_system(const std::string& id) {
-  const auto& kinds = system_kinds();
-  const auto it =
-      std::ranges::find_if(kinds, [&](const SystemKind& kind) { return kind.id == id; });
-  GREY_CHECK(it != kinds.end());
-  return *it;
 }
 
 }  // namespace grey::compare

@@ -3,6 +3,7 @@
 #include <deque>
 
 #include "bench/compare/client/loads.h"
+#include "bench/compare/run/value_cycle.h"
 
 namespace grey::compare {
 
@@ -11,7 +12,7 @@ namespace {
 class AsyncLoad {
  public:
   AsyncLoad(const Options& options, const Shape& shape, Meter& meter)
-      : shape_(shape), meter_(meter), keys_(shape), value_(shape.value_bytes, 'v') {
+      : shape_(shape), meter_(meter), keys_(shape), values_(shape.value_bytes) {
     for (int i = 0; i < shape.connections; ++i) {
       clients_.emplace_back(context_, options);
     }
@@ -53,7 +54,7 @@ class AsyncLoad {
           });
     } else {
       client.async_put(
-          Bytes(key_name(keys_.next())), value_,
+          Bytes(key_name(keys_.next())), Bytes(values_.next().view()),
           [this, &client, asked_at](const boost::system::error_code& error, const WriteResult&) {
             hear(client, asked_at, error);
           });
@@ -73,7 +74,7 @@ class AsyncLoad {
   const Shape shape_;
   Meter& meter_;
   KeyOrder keys_;
-  const std::string value_;
+  ValueCycle values_;
   const SystemClock clock_;
   boost::asio::io_context context_{1};
   boost::asio::steady_timer timer_{context_};

@@ -6,6 +6,7 @@
 #include <grey/sync_client.h>
 
 #include "bench/compare/client/loads.h"
+#include "bench/compare/run/value_cycle.h"
 
 namespace grey::compare {
 
@@ -14,13 +15,13 @@ namespace {
 class BlockingLoad {
  public:
   BlockingLoad(const Options& options, const Shape& shape, Meter& meter)
-      : shape_(shape), value_(shape.value_bytes, 'v'), meter_(meter), keys_(shape) {
+      : shape_(shape), meter_(meter), keys_(shape), values_(shape.value_bytes) {
     for (int i = 0; i < shape.connections; ++i) clients_.emplace_back(options);
   }
 
   void run() {
     // One operation of each client first: its connections are not what is measured.
-    for (SyncClient& client : clients_) (void)ask(client, keys_.next());
+    for (SyncClient& client : clients_) (void)ask(client, keys_.next(), values_.next().view());
     meter_.begin(clock_.now());
     std::vector<std::jthread> threads;
     for (SyncClient& client : clients_) {
@@ -33,9 +34,10 @@ class BlockingLoad {
     std::unique_lock lock(mutex_);
     while (!meter_.is_over(clock_.now())) {
       const std::uint64_t key = keys_.next();
+      const ByteView value = values_.next().view();
       lock.unlock();
       const MonotonicTime asked_at = clock_.now();
-      const boost::system::error_code error = ask(client, key);
+      const boost::system::error_code error = ask(client, key, value);
       const MonotonicTime answered_at = clock_.now();
       lock.lock();
       if (error) {
@@ -45,23 +47,23 @@ class BlockingLoad {
       }
     }
   }
-  boost::system::error_code ask(SyncClient& client, std::uint64_t key) const {
+  boost::system::error_code ask(SyncClient& client, std::uint64_t key, ByteView value) const {
     boost::system::error_code error;
     if (shape_.operation == Operation::get) {
       client.get(Bytes(key_name(key)), error);
     } else {
-      client.put(Bytes(key_name(key)), value_, error);
+      client.put(Bytes(key_name(key)), Bytes(value), error);
     }
     return error;
   }
 
   const Shape shape_;
-  const std::string value_;
   const SystemClock clock_;
   std::deque<SyncClient> clients_;
   std::mutex mutex_;  // of what follows
   Meter& meter_;
   KeyOrder keys_;
+  ValueCycle values_;
 };
 
 }  // namespace

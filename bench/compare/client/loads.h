@@ -3,8 +3,8 @@
 #pragma once
 #include <grey/client.h>
 
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/run/meter.h"
+#include "bench/compare/run/shape.h"
 
 namespace grey::compare {
 

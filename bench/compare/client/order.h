@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/run/meter.h"
+#include "bench/compare/run/shape.h"
 
 template <>
 struct nlohmann::adl_serializer<grey::Duration> {

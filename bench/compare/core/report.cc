@@ -59,9 +59,14 @@ Spread found(const Row& row, const Target& target) {
   return spread_of(std::move(ratios));
 }
 
+bool is_complete(const Row& row, const Target& target) {
+  const std::size_t rounds = found(row, target).rounds;
+  return rounds > 0 && rounds == row.find(target.of)->rounds.size();
+}
+
 bool is_met(const Row& row, const Target& target) {
+  if (!is_complete(row, target)) return false;
   const Spread spread = found(row, target);
-  if (spread.rounds == 0) return false;
   return target.bound == Bound::at_least ? spread.median >= target.value
                                          : spread.median <= target.value;
 }

@@ -20,6 +20,8 @@ inline constexpr const char* generator_cpu_us =
     "generator_cpu_us";                                      // the same of the load's origin
 inline constexpr const char* system_calls = "system_calls";  // of all, each operation
 inline constexpr const char* resident_mib = "resident_mib";  // of the servers, at the end
+// What the servers took after the turn until they rested, for each of its operations.
+inline constexpr const char* afterwards_cpu_us = "afterwards_cpu_us";
 inline constexpr const char* share_of_peak = "share_of_peak";
 // Of all processors' time while it was measured.
 inline constexpr const char* idle_percent = "idle_percent";
@@ -83,7 +85,9 @@ struct Row {
 Spread spread_of(const Contestant& contestant, const std::string& measure);
 /// What a target is held against. Rounds that one of the two missed do not count.
 Spread found(const Row& row, const Target& target);
-/// By the median. False if nothing was measured.
+/// Every round has counted, and there was one. Those that are missing would have been the worst.
+bool is_complete(const Row& row, const Target& target);
+/// By the median. False unless it is complete.
 bool is_met(const Row& row, const Target& target);
 /// Some rounds keep to the bound and others do not: the medians' verdict may be another next time.
 bool is_within_spread(const Row& row, const Target& target);

@@ -69,6 +69,15 @@ TEST(Verdict, SaysWhetherRoundsDisagree) {
   EXPECT_EQ(verdict_for(5.5), "missed");
 }
 
+TEST(Verdict, NeedsEveryRoundOfBoth) {
+  for (const std::size_t who : {0u, 1u}) {
+    Row row = two_systems();
+    row.contestants[who].rounds[1] = {};
+    EXPECT_FALSE(is_met(row, row.targets[0]));
+    EXPECT_EQ(verdict(row, row.targets[0]), "rounds are missing");
+  }
+}
+
 TEST(Limits, AreToldBesideTheTargetsAndAreNone) {
   Report report;
   report.rows = {two_systems()};
@@ -122,6 +131,13 @@ TEST(Wording, Targets) {
   EXPECT_EQ(in_words(row, row.targets[0]), "throughput ≥ 4x the etcd");
   EXPECT_EQ(in_words(row, row.targets[1]), "p50 ≤ 0.5x the etcd");
   EXPECT_EQ(in_words(row, row.targets[3]), "throughput ≥ 450 a second");
+}
+
+TEST(Wording, TargetsOfSeveralSystemsSayWhoseTheyAre) {
+  Row row = two_systems();
+  row.targets[3].of = "etcd";
+  EXPECT_EQ(in_words(row, row.targets[0]), "the grey: throughput ≥ 4x the etcd");
+  EXPECT_EQ(in_words(row, row.targets[3]), "the etcd: throughput ≥ 450 a second");
 }
 
 TEST(Json, HasEverySampleAndVerdict) {

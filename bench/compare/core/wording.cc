@@ -27,6 +27,19 @@ std::string unit_of(const std::string& measure) {
   return measure.ends_with("_us") ? " µs" : "";
 }
 
+std::string name_in(const Row& row, const std::string& id) {
+  const Contestant* contestant = row.find(id);
+  return contestant == nullptr ? id : contestant->name;
+}
+
+std::string goal_of(const Row& row, const Target& target) {
+  std::string out = name_of(target.measure);
+  out += target.bound == Bound::at_least ? " ≥ " : " ≤ ";
+  out += bound(target.value);
+  if (target.against.empty()) return out + unit_of(target.measure);
+  return out + "x " + name_in(row, target.against);
+}
+
 }  // namespace
 
 std::string figure(double value) {
@@ -57,12 +70,9 @@ std::string figure(const Spread& spread) {
 }
 
 std::string in_words(const Row& row, const Target& target) {
-  std::string out = name_of(target.measure);
-  out += target.bound == Bound::at_least ? " ≥ " : " ≤ ";
-  out += bound(target.value);
-  if (target.against.empty()) return out + unit_of(target.measure);
-  const Contestant* against = row.find(target.against);
-  return out + "x " + (against == nullptr ? target.against : against->name);
+  const bool is_alone =
+      std::ranges::all_of(row.targets, [&](const Target& other) { return other.of == target.of; });
+  return (is_alone ? "" : name_in(row, target.of) + ": ") + goal_of(row, target);
 }
 
 bool is_told(const Contestant& contestant, std::span<const Column> shown, const char* required) {
@@ -80,6 +90,7 @@ std::string in_words(const Pauses& pauses) {
 
 std::string verdict(const Row& row, const Target& target) {
   if (found(row, target).rounds == 0) return "not measured";
+  if (!is_complete(row, target)) return "rounds are missing";
   if (is_met(row, target)) return "met";
   return is_within_spread(row, target) ? "missed, within the spread" : "missed";
 }
@@ -88,9 +99,8 @@ std::vector<std::vector<std::string>> limit_lines(const Report& report) {
   std::vector<std::vector<std::string>> lines;
   for (const Row& row : report.rows) {
     for (const Target& limit : row.limits) {
-      const Contestant* of = row.find(limit.of);
-      lines.push_back({row.title, of == nullptr ? limit.of : of->name, in_words(row, limit),
-                       figure(found(row, limit))});
+      lines.push_back(
+          {row.title, name_in(row, limit.of), goal_of(row, limit), figure(found(row, limit))});
     }
   }
   return lines;

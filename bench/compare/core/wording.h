@@ -14,11 +14,11 @@ std::string figure(double value);
 std::string bound(double value);
 /// "1.84 (1.71–1.90)"; "–" if nothing was measured.
 std::string figure(const Spread& spread);
-/// "throughput ≥ 4x etcd 3.4".
+/// "throughput ≥ 4x etcd 3.4"; after the system's name if the row has targets for several.
 std::string in_words(const Row& row, const Target& target);
 /// "1.40 % of the time; up to 7.10 ms at once; one moment in 1,000 waits for 5.20 ms or longer".
 std::string in_words(const Pauses& pauses);
-/// "met", "missed" or "not measured".
+/// "met", "missed", "rounds are missing" or "not measured".
 std::string verdict(const Row& row, const Target& target);
 
 struct Column {
@@ -31,6 +31,7 @@ inline constexpr Column columns[] = {{measure::per_second, "a second"},
                                      {measure::p99_us, "p99 µs"},
                                      {measure::p999_us, "p99.9 µs"},
                                      {measure::servers_cpu_us, "CPU µs, servers"},
+                                     {measure::afterwards_cpu_us, "CPU µs, afterwards"},
                                      {measure::generator_cpu_us, "CPU µs, generator"},
                                      {measure::system_calls, "system calls"},
                                      {measure::resident_mib, "memory MiB"},

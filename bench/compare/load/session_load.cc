@@ -64,7 +64,7 @@ void SessionLoad::connect_some() {
   const std::size_t end = std::min(connected_ + handshakes_at_once, lines_.size());
   for (; connected_ < end; ++connected_) {
     Line& line = *lines_[connected_];
-    line.descriptor = bench::connect_to(line.port);
+    line.descriptor = bench::try_connect_to(line.port);
     ring_.adopt(line);
     line.session.start(instant());
     flush(line);

@@ -7,8 +7,8 @@
 
 #include "base/send_batch.h"
 #include "bench/bare_ring.h"
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/run/meter.h"
+#include "bench/compare/run/shape.h"
 #include "protocol/session.h"
 
 namespace grey::compare {

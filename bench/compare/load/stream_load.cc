@@ -26,7 +26,7 @@ class Clients {
         meter_(meter),
         clients_(static_cast<std::size_t>(shape.connections)) {
     for (std::size_t i = 0; i < clients_.size(); ++i) {
-      clients_[i].descriptor = bench::connect_to(ports[i % ports.size()]);
+      clients_[i].descriptor = bench::try_connect_to(ports[i % ports.size()]);
     }
   }
   ~Clients() {

@@ -6,8 +6,8 @@
 #include <memory>
 #include <vector>
 
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/run/meter.h"
+#include "bench/compare/run/shape.h"
 #include "breaker/circuit_breaker.h"
 #include "rpc/channel.h"
 #include "transport/stream.h"

@@ -9,6 +9,7 @@
 
 #include "bench/compare/peers/grpc_load.h"
 #include "bench/compare/peers/processes.h"
+#include "bench/compare/run/value_cycle.h"
 
 namespace grey::compare {
 
@@ -21,7 +22,7 @@ struct Putting {
   using Request = etcd_api::PutRequest;
   using Response = etcd_api::PutResponse;
   KeyOrder keys;
-  Bytes value;
+  ValueCycle& values;
 
   auto start(etcd_api::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
              grpc::CompletionQueue* queue) {
@@ -29,7 +30,8 @@ struct Putting {
   }
   void ask(std::size_t, Request& request) {
     request.set_key(Bytes(key_name(keys.next())));
-    request.set_value(value);
+    const ByteView value = values.next().view();
+    request.set_value(value.data(), value.size());
   }
   const char* hear(std::size_t, const Response&) { return nullptr; }
 };
@@ -68,7 +70,7 @@ struct Listing : Getting {
   }
 };
 
-void swap_if_unchanged(const Bytes& key, std::int64_t revision, const Bytes& value,
+void swap_if_unchanged(const Bytes& key, std::int64_t revision, ByteView value,
                        etcd_api::TxnRequest& request) {
   request.Clear();
   etcd_api::Compare& compare = *request.add_compare();
@@ -77,7 +79,7 @@ void swap_if_unchanged(const Bytes& key, std::int64_t revision, const Bytes& val
   compare.set_mod_revision(revision);
   etcd_api::PutRequest& put = *request.add_success()->mutable_request_put();
   put.set_key(key);
-  put.set_value(value);
+  put.set_value(value.data(), value.size());
 }
 
 /// Replaces a value if its revision is still the one of our last write.
@@ -86,7 +88,7 @@ struct Swapping {
   using Request = etcd_api::TxnRequest;
   using Response = etcd_api::TxnResponse;
   OwnKeys keys;
-  Bytes value;
+  ValueCycle& values;
   std::vector<std::int64_t>& revisions;  // of each key; 0: it does not exist
   std::vector<std::uint64_t> under_way;  // key of each hand
 
@@ -97,7 +99,7 @@ struct Swapping {
   void ask(std::size_t hand, Request& request) {
     const std::uint64_t number = keys.next(hand);
     under_way[hand] = number;
-    swap_if_unchanged(Bytes(key_name(number)), revisions[number], value, request);
+    swap_if_unchanged(Bytes(key_name(number)), revisions[number], values.next().view(), request);
   }
   const char* hear(std::size_t hand, const Response& response) {
     if (!response.succeeded()) return "the key has another revision";
@@ -112,7 +114,7 @@ struct Counting {
   using Service = etcd_api::KV;
   using Request = etcd_api::TxnRequest;
   using Response = etcd_api::TxnResponse;
-  Bytes value;
+  ValueCycle& values;
   std::vector<std::int64_t> revisions;  // that each hand has read; 0: none yet
 
   auto start(etcd_api::KV::Stub& stub, grpc::ClientContext* context, const Request& request,
@@ -122,7 +124,8 @@ struct Counting {
   void ask(std::size_t hand, Request& request) {
     const Bytes key = Bytes(key_name(0));
     request.Clear();
-    if (revisions[hand] != 0) swap_if_unchanged(key, revisions[hand], value, request);
+    if (revisions[hand] != 0)
+      swap_if_unchanged(key, revisions[hand], values.next().view(), request);
     etcd_api::RequestOp& read =
         revisions[hand] != 0 ? *request.add_failure() : *request.add_success();
     read.mutable_request_range()->set_key(key);
@@ -178,7 +181,7 @@ class Etcd final : public System {
   std::vector<pid_t> processes() const override { return processes_.ids(); }
 
   Status drive(const Shape& shape, Meter& meter) override {
-    const Bytes value(shape.value_bytes, 'v');
+    ValueCycle values(shape.value_bytes);
     if (shape.operation == Operation::get) {
       Getting getting{KeyOrder(shape), shape.value_bytes};
       return GrpcLoad(getting, meter).run(leader_, shape);
@@ -189,16 +192,16 @@ class Etcd final : public System {
     }
     const auto hands = static_cast<std::size_t>(shape.connections * shape.depth);
     if (shape.operation == Operation::count) {
-      Counting counting{value, std::vector<std::int64_t>(hands)};
+      Counting counting{values, std::vector<std::int64_t>(hands)};
       return GrpcLoad(counting, meter).run(leader_, shape);
     }
     if (shape.operation == Operation::cas) {
       revisions_.resize(shape.keys);
-      Swapping swapping{OwnKeys(shape, hands), value, revisions_,
+      Swapping swapping{OwnKeys(shape, hands), values, revisions_,
                         std::vector<std::uint64_t>(hands)};
       return GrpcLoad(swapping, meter).run(leader_, shape);
     }
-    Putting putting{KeyOrder(shape), value};
+    Putting putting{KeyOrder(shape), values};
     return GrpcLoad(putting, meter).run(leader_, shape);
   }
 

@@ -1,6 +1,6 @@
 // etcd, three nodes; asked over gRPC, at the leader.
 #pragma once
-#include "bench/compare/peers/system.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 

@@ -1,6 +1,6 @@
 // Grey in the forms that are compared.
 #pragma once
-#include "bench/compare/peers/system.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 
@@ -22,9 +22,6 @@ std::unique_ptr<System> make_grey_on_asio(const Programs& programs);
 std::unique_ptr<System> make_grey_5_nodes(const Programs& programs);
 std::unique_ptr<System> make_grey_9_nodes(const Programs& programs);
 std::unique_ptr<System> make_grey_2_shards(const Programs& programs);
-
-/// With ten million keys.
-std::unique_ptr<System> make_grey_10m_keys(const Programs& programs);
 
 /// One node on the memory engine.
 std::unique_ptr<System> make_grey_memory(const Programs& programs);

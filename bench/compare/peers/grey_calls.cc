@@ -8,6 +8,7 @@
 #include "base/random.h"
 #include "bench/compare/load/session_load.h"
 #include "bench/compare/peers/echo_methods.h"
+#include "bench/compare/run/value_cycle.h"
 #include "cluster/ring/ring.h"
 #include "cluster/ring/token.h"
 #include "protocol/data_messages.h"
@@ -27,7 +28,7 @@ class StoreCalls final : public SessionLoad {
         epoch_(ring.topology().epoch),
         keys_(shape),
         own_keys_(shape, static_cast<std::size_t>(shape.connections * shape.depth)),
-        value_(Bytes(shape.value_bytes, 'v')),
+        values_(shape.value_bytes),
         versions_(versions),
         hands_(static_cast<std::size_t>(shape.connections * shape.depth)) {
     Random random(system_seed());
@@ -88,6 +89,7 @@ class StoreCalls final : public SessionLoad {
     }
     hand.operation = {client.id, ++client.sequence};
     const protocol::WireWindow window = {epoch_, {}, std::uint64_t{1} << 20};
+    const SharedBytes& value = values_.next();
     if (swaps) {
       options.method = protocol::method::cas;
       const OperationId expected = hand.read ? *hand.read : versions_[hand.key];
@@ -98,16 +100,16 @@ class StoreCalls final : public SessionLoad {
                                .window = window,
                                .expect = expected ? Expect::version : Expect::absent,
                                .expected_version = expected,
-                               .value = value_.view()},
+                               .value = value.view()},
           head_);
     } else {
       options.method = protocol::method::put;
       protocol::encode_head(
           protocol::PutRequest{
-              .key = key, .operation = hand.operation, .window = window, .value = value_.view()},
+              .key = key, .operation = hand.operation, .window = window, .value = value.view()},
           head_);
     }
-    begin_call(number, line, options, {head_, value_});
+    begin_call(number, line, options, {head_, value});
   }
 
   bool goes_on(std::size_t number, const protocol::ResponseView& response) override {
@@ -148,7 +150,7 @@ class StoreCalls final : public SessionLoad {
   const std::uint64_t epoch_;
   KeyOrder keys_;
   OwnKeys own_keys_;
-  const SharedBytes value_;
+  ValueCycle values_;
   Versions& versions_;
   std::vector<Hand> hands_;
   std::vector<Client> clients_;

@@ -6,7 +6,6 @@
 #include "bench/compare/peers/grey.h"
 #include "bench/compare/peers/grey_calls.h"
 #include "bench/compare/peers/grey_library.h"
-#include "bench/compare/peers/many_keys.h"
 #include "bench/compare/peers/node_times.h"
 
 namespace grey::compare {
@@ -133,11 +132,6 @@ std::unique_ptr<System> make_grey_5_nodes(const Programs& programs) {
 }
 std::unique_ptr<System> make_grey_9_nodes(const Programs& programs) {
   return make(programs, {.nodes = 9, .spread = true});
-}
-std::unique_ptr<System> make_grey_10m_keys(const Programs& programs) {
-  // Filled faster than tables are merged, a replica would fall behind, and be repaired in the
-  // rounds.
-  return std::make_unique<ManyKeys>(make_grey(programs), 1);
 }
 std::unique_ptr<System> make_grey_2_shards(const Programs& programs) {
   return make(programs, {.config = "cores: 2\n", .library = true});

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "bench/compare/peers/system.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 

@@ -1,6 +1,6 @@
 // A unary echo over gRPC.
 #pragma once
-#include "bench/compare/peers/system.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 

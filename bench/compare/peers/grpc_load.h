@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/error.h"
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/run/meter.h"
+#include "bench/compare/run/shape.h"
 
 namespace grey::compare {
 

@@ -11,8 +11,8 @@
 #include "bench/bare_ring.h"
 #include "bench/compare/load/stream_load.h"
 #include "bench/compare/peers/grey_calls.h"
-#include "bench/compare/peers/many_keys.h"
 #include "bench/compare/peers/processes.h"
+#include "bench/compare/run/value_cycle.h"
 #include "bench/compare/servers/skeleton.h"
 
 namespace grey::compare {
@@ -71,7 +71,7 @@ class BareSend final : public BareSystem {
   Status drive(const Shape& shape, Meter& meter) override {
     const SystemClock clock;
     const Bytes message(shape.value_bytes, 'm');
-    const int connection = bench::connect_to(port_);
+    const int connection = bench::try_connect_to(port_);
     meter.begin(clock.now());
     bool sent = true;
     while (sent && !meter.is_over(clock.now())) {
@@ -126,10 +126,11 @@ class BareDisk final : public System {
   std::size_t at_ = 0;
 };
 
-/// What skeletons are asked. Keys are made only for who looks at them.
+/// What skeletons are asked. Keys and values are made only for who looks at them.
 class Records final : public Dialogue {
  public:
-  Records(const Shape& shape, bool has_keys) : has_keys_(has_keys), keys_(shape) {
+  Records(const Shape& shape, bool has_keys)
+      : has_keys_(has_keys), keys_(shape), values_(shape.value_bytes) {
     constexpr std::uint32_t small = skeleton_key_bytes;  // a key, or an acknowledgement
     const auto value = static_cast<std::uint32_t>(shape.value_bytes);
     const bool reads = shape.operation == Operation::get;
@@ -138,8 +139,11 @@ class Records final : public Dialogue {
     std::memcpy(request_.data(), &head_, sizeof head_);
   }
   void ask(Bytes& out) override {
-    if (has_keys_)
+    if (has_keys_) {
       request_.replace(sizeof head_, skeleton_key_bytes, ByteView(key_name(keys_.next())));
+      values_.next().view().copy(request_.data() + sizeof head_ + skeleton_key_bytes,
+                                 head_.record_bytes - skeleton_key_bytes);
+    }
     out += request_;
   }
   std::size_t hear(std::string_view bytes, std::string_view&) override {
@@ -149,6 +153,7 @@ class Records final : public Dialogue {
  private:
   const bool has_keys_;
   KeyOrder keys_;
+  ValueCycle values_;
   SkeletonHead head_;
   Bytes request_;
 };
@@ -262,9 +267,6 @@ std::unique_ptr<System> make_formats_without_disk(const Programs& programs) {
 }
 std::unique_ptr<System> make_formats_with_rocksdb(const Programs& programs) {
   return std::make_unique<Skeleton>(programs, Keeps::database, Formats::greys);
-}
-std::unique_ptr<System> make_skeleton_10m_keys(const Programs& programs) {
-  return std::make_unique<ManyKeys>(make_skeleton_with_rocksdb(programs), 16);
 }
 std::unique_ptr<System> make_two_skeletons(const Programs& programs) {
   return std::make_unique<Skeleton>(programs, Keeps::log, Formats::none, 2);

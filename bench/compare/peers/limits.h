@@ -1,6 +1,6 @@
 // The physical limits: programs of our own with none of Grey's layers, or its formats only.
 #pragma once
-#include "bench/compare/peers/system.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 
@@ -14,7 +14,6 @@ std::unique_ptr<System> make_skeleton(const Programs& programs);
 std::unique_ptr<System> make_skeleton_without_disk(const Programs& programs);
 /// With a disk, and a RocksDB behind each log.
 std::unique_ptr<System> make_skeleton_with_rocksdb(const Programs& programs);
-std::unique_ptr<System> make_skeleton_10m_keys(const Programs& programs);
 /// The three kinds of skeleton in Grey's formats (servers/formats_leader.h); puts and gets only.
 std::unique_ptr<System> make_formats(const Programs& programs);
 std::unique_ptr<System> make_formats_without_disk(const Programs& programs);

@@ -15,7 +15,7 @@ namespace grey::compare {
 namespace {
 
 std::string fetch_metrics(std::uint16_t port) {
-  const int connection = bench::connect_to(port);
+  const int connection = bench::try_connect_to(port);
   constexpr std::string_view request =
       "GET /metrics HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n";
   std::string out;

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "apps/dev_cluster/process.h"
+#include "bench/compare/run/usage.h"
 
 namespace grey::compare {
 
@@ -50,9 +51,7 @@ Status Processes::wait_for(std::uint16_t port) {
   for (int waited_ms = 0; waited_ms < wait_max_ms; waited_ms += step_ms) {
     if (dev::accepts_connections("127.0.0.1", port)) return {};
     for (std::size_t i = 0; i < ids_.size(); ++i) {
-      siginfo_t info{};  // looks without collecting: the destructor does that
-      if (::waitid(P_PID, static_cast<id_t>(ids_[i]), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
-          info.si_pid != 0) {
+      if (has_ended(ids_[i])) {
         return fail(ErrorCode::connect_timeout, "a server has ended: " + end_of(logs_[i]));
       }
     }

@@ -7,6 +7,7 @@
 
 #include "bench/compare/load/stream_load.h"
 #include "bench/compare/peers/processes.h"
+#include "bench/compare/run/value_cycle.h"
 
 namespace grey::compare {
 
@@ -35,11 +36,11 @@ void append_argument(Bytes& out, std::string_view argument) {
 class Setting final : public Dialogue {
  public:
   Setting(const Shape& shape, bool waits)
-      : keys_(shape), value_(shape.value_bytes, 'v'), waits_(waits) {}
+      : keys_(shape), values_(shape.value_bytes), waits_(waits) {}
   void ask(Bytes& out) override {
     out += "*3\r\n$3\r\nSET\r\n";
     append_argument(out, key_name(keys_.next()));
-    append_argument(out, value_);
+    append_argument(out, values_.next().view());
     if (waits_) out += "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$5\r\n10000\r\n";
   }
   std::size_t hear(std::string_view bytes, std::string_view& failure) override {
@@ -56,7 +57,7 @@ class Setting final : public Dialogue {
 
  private:
   KeyOrder keys_;
-  const Bytes value_;
+  ValueCycle values_;
   const bool waits_;
 };
 

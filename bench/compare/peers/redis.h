@@ -1,7 +1,7 @@
 // Redis: a primary with two replicas, every write on the disk before it is answered and then waited
 // for on a replica; or one server without persistence.
 #pragma once
-#include "bench/compare/peers/system.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "base/error.h"
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/run/meter.h"
+#include "bench/compare/run/shape.h"
 
 namespace grey::compare {
 

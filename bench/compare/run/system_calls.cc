@@ -1,4 +1,4 @@
-#include "bench/compare/load/system_calls.h"
+#include "bench/compare/run/system_calls.h"
 
 #include <linux/perf_event.h>
 #include <sched.h>

@@ -1,12 +1,15 @@
 // Runs a row: starts its systems, fills them, and then lets them take turns, round by round, each
 // round beginning with another one.
 #pragma once
+#include <unistd.h>
+
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 
-#include "bench/compare/peers/system.h"
-#include "bench/compare/rows.h"
+#include "bench/compare/run/row_plan.h"
+#include "bench/compare/run/system.h"
 
 namespace grey::compare {
 
@@ -23,14 +26,11 @@ struct RunOptions {
   Duration warm_up = std::chrono::milliseconds(500);
   Duration measured = std::chrono::seconds(1);
   std::function<void(const std::string&)> progress = [](const std::string&) {};
+  std::function<void()> sync_disks = ::sync;  // between turns
 };
 
-/// A system that fails is named in Row::problems and missing in the rounds; the others go on.
-Row run_row(const RowPlan& plan, const RunOptions& options);
-
-/// Rows that other programs of bench/ measure: the control lane beside a full bulk lane, and three
-/// times the load that three nodes can take. `folder` is where those programs are.
-Row run_lanes(const std::string& folder, const RunOptions& options);
-Row run_overload(const std::string& folder, const RunOptions& options);
+/// `kinds` has all systems that the plan names. One that fails, or loses a process, is named in
+/// Row::problems and has no figures from that round on; the others go on. Blocks.
+Row run_row(const RowPlan& plan, std::span<const SystemKind> kinds, const RunOptions& options);
 
 }  // namespace grey::compare

@@ -1,14 +1,15 @@
-#include "bench/compare/runner.h"
-
-#include <unistd.h>
+#include "bench/compare/run/runner.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <thread>
 
+#include "base/check.h"
+#include "base/seconds.h"
 #include "bench/compare/core/machine_time.h"
-#include "bench/compare/load/usage.h"
-#include "bench/compare/processor_watch.h"
+#include "bench/compare/core/wording.h"
+#include "bench/compare/run/processor_watch.h"
+#include "bench/compare/run/usage.h"
 
 namespace grey::compare {
 
@@ -18,7 +19,7 @@ using std::chrono::milliseconds;
 
 struct Entrant {
   std::string name;
-  Built built;
+  const SystemKind& kind;
   std::unique_ptr<System> system;  // null once it has failed
   std::uint64_t operations = 0;    // of its turns so far
 };
@@ -27,13 +28,14 @@ struct Entrant {
 struct Turn {
   std::optional<Meter> meter;
   Status driven;
+  Duration servers_time{};  // that they had taken when it ended
 };
 
 /// Until what the last load left behind (flushes, compactions) is over: it would be in the way of
 /// the next system. False if it is not after `patience`.
 bool settle(const std::vector<pid_t>& processes, Duration patience) {
   constexpr Duration step = milliseconds(100), quiet = milliseconds(10);
-  ::sync();
+  if (processes.empty()) return true;
   Duration before = processor_time(processes);
   for (Duration waited{}; waited < patience; waited += step) {
     std::this_thread::sleep_for(step);
@@ -44,11 +46,18 @@ bool settle(const std::vector<pid_t>& processes, Duration patience) {
   return false;
 }
 
+const SystemKind& find_system(std::span<const SystemKind> kinds, const std::string& id) {
+  const auto it = std::ranges::find(kinds, id, &SystemKind::id);
+  GREY_CHECK(it != kinds.end());
+  return *it;
+}
+
 /// That Grey has not become slower, and takes no more processor time.
-std::vector<Target> as_good_as_before(const RowPlan& plan, bool is_duet) {
+std::vector<Target> as_good_as_before(const RowPlan& plan, std::span<const SystemKind> kinds,
+                                      bool is_duet) {
   std::vector<Target> out;
   for (const std::string& id : plan.systems) {
-    const Built built = find_system(id).built;
+    const Built built = find_system(kinds, id).built;
     if (built == Built::nothing) continue;
     out.push_back({measure::servers_cpu_us, id, id + "-before", Bound::at_most, 1});
     if (built == Built::servers_and_client) {
@@ -63,16 +72,17 @@ std::vector<Target> as_good_as_before(const RowPlan& plan, bool is_duet) {
 
 class RowRun {
  public:
-  RowRun(const RowPlan& plan, const RunOptions& options) : plan_(plan), options_(options) {
+  RowRun(const RowPlan& plan, std::span<const SystemKind> kinds, const RunOptions& options)
+      : plan_(plan), kinds_(kinds), options_(options) {
     row_.id = plan.id;
     row_.title = plan.title;
-    row_.targets = options.before ? as_good_as_before(plan, options.is_duet) : plan.targets;
+    row_.targets = options.before ? as_good_as_before(plan, kinds, options.is_duet) : plan.targets;
     if (!options.before) row_.limits = plan.limits;
   }
 
   Row run() {
     for (const std::string& id : plan_.systems) {
-      const SystemKind& kind = find_system(id);
+      const SystemKind& kind = find_system(kinds_, id);
       if (options_.before && kind.built == Built::nothing) continue;
       add(kind, options_.programs, "", "");
       if (options_.before) add(kind, *options_.before, "-before", ", before");
@@ -98,40 +108,59 @@ class RowRun {
            const std::string& name_suffix) {
     const std::string id = kind.id + id_suffix, name = kind.name + name_suffix;
     row_.contestants.push_back({.id = id, .name = name});
-    entrants_.push_back({name, kind.built, start(id, name, kind.make(programs))});
+    entrants_.push_back({name, kind, kind.make(programs)});
+    start(entrants_.back(), options_.directory + "/" + id);
   }
 
-  std::unique_ptr<System> start(const std::string& id, const std::string& name,
-                                std::unique_ptr<System> system) {
-    options_.progress(plan_.id + ": starting " + name);
-    const std::string directory = options_.directory + "/" + id;
+  void start(Entrant& entrant, const std::string& directory) {
+    options_.progress(plan_.id + ": starting " + entrant.name);
     std::filesystem::remove_all(directory);
     std::filesystem::create_directories(directory);
-    const Status ready = system->start(directory);
-    std::string problem = ready ? "" : ready.error().message();
-    if (ready && plan_.shape.operation <= Operation::list) problem = fill(*system);
-    if (problem.empty()) {
-      let_settle(name, *system);
-      return system;
+    const Status ready = entrant.system->start(directory);
+    if (!ready) return withdraw(entrant, ready.error().message());
+    if (plan_.shape.operation <= Operation::list) {
+      if (const auto problem = fill(entrant)) return withdraw(entrant, "filling it: " + *problem);
     }
-    row_.problems.push_back(name + ": " + problem);
-    return nullptr;
+    let_settle(entrant.name, *entrant.system);
+  }
+
+  void withdraw(Entrant& entrant, const std::string& why) {
+    row_.problems.push_back(entrant.name + ": " + why);
+    entrant.system.reset();
+  }
+
+  Shape shape_for(const Entrant& entrant) const {
+    Shape shape = plan_.shape;
+    if (entrant.kind.keys != 0) shape.keys = entrant.kind.keys;
+    shape.keys_visited = entrant.operations;
+    return shape;
   }
 
   // Every key once, so that reads find them and writes replace something. Returns what went wrong.
-  std::string fill(System& system) {
-    Shape shape = plan_.shape;
+  std::optional<std::string> fill(const Entrant& entrant) {
+    constexpr std::uint64_t keys_per_report = 1'000'000;
+    Shape shape = shape_for(entrant);
     if (shape.operation != Operation::cas) shape.operation = Operation::put;
+    if (entrant.kind.fill_depth != 0) shape.depth = entrant.kind.fill_depth;
     if (shape.connections * shape.depth < 50) shape.connections = 50;
     const auto under_way = static_cast<std::uint64_t>(shape.connections * shape.depth);
-    Meter meter({.operations = shape.keys + under_way});
-    const Status filled = system.drive(shape, meter);
-    if (!filled) return "filling it: " + filled.error().message();
-    return meter.reading().failures > 0 ? "filling it: " + meter.reading().first_failure : "";
+    for (; shape.keys_visited < shape.keys; shape.keys_visited += keys_per_report) {
+      const std::uint64_t left = shape.keys - shape.keys_visited;
+      if (shape.keys > keys_per_report) {
+        options_.progress(plan_.id + ": filling " + entrant.name + ", " +
+                          figure(static_cast<double>(left)) + " keys to go");
+      }
+      Meter meter({.operations = std::min(left, keys_per_report) + under_way});
+      const Status filled = entrant.system->drive(shape, meter);
+      if (!filled) return filled.error().message();
+      if (meter.reading().failures > 0) return meter.reading().first_failure;
+    }
+    return std::nullopt;
   }
 
   // Who works on through the others' turns makes them slow, and so itself look good.
   void let_settle(const std::string& name, const System& system) {
+    options_.sync_disks();
     if (settle(system.processes(), std::chrono::seconds(plan_.is_long ? 60 : 2))) return;
     const std::string problem = name + " was still at work in another's turn: ratios flatter it";
     if (std::ranges::count(row_.problems, problem) == 0) row_.problems.push_back(problem);
@@ -166,7 +195,7 @@ class RowRun {
       if (count > 1) {  // these are not of one alone
         sample.measures.erase(measure::system_calls);
         sample.measures.erase(measure::others_percent);
-        if (entrants_[first + i].built == Built::servers)
+        if (entrants_[first + i].kind.built == Built::servers)
           sample.measures.erase(measure::generator_cpu_us);
       }
       row_.contestants[first + i].rounds.push_back(std::move(sample));
@@ -179,9 +208,8 @@ class RowRun {
                                     .measured = turn_length(),
                                     .servers = entrant.system->processes(),
                                     .others = processes_beside(entrant)});
-    Shape shape = plan_.shape;
-    shape.keys_visited = entrant.operations;
-    turn.driven = entrant.system->drive(shape, *turn.meter);
+    turn.driven = entrant.system->drive(shape_for(entrant), *turn.meter);
+    turn.servers_time = processor_time(entrant.system->processes());
   }
 
   Sample end_turn(Entrant& entrant, const Turn& turn) {
@@ -191,9 +219,14 @@ class RowRun {
     entrant.operations += reading.operations;
     const std::string& name = entrant.name;
     let_settle(name, *entrant.system);
+    const std::vector<pid_t> processes = entrant.system->processes();
+    // Two nodes of three go on answering, and faster.
+    if (std::ranges::any_of(processes, has_ended)) {
+      withdraw(entrant, "one of its processes has ended");
+      return {};
+    }
     if (!turn.driven) {
-      row_.problems.push_back(name + ": " + turn.driven.error().message());
-      entrant.system.reset();
+      withdraw(entrant, turn.driven.error().message());
       return {};
     }
     if (reading.failures > 0) {
@@ -201,12 +234,18 @@ class RowRun {
                               " operations failed: " + reading.first_failure);
     }
     Sample sample = reading.sample;
+    if (!processes.empty() && reading.operations > 0) {
+      const Duration afterwards = processor_time(processes) - turn.servers_time;
+      sample.measures[measure::afterwards_cpu_us] =
+          1e6 * in_seconds(afterwards) / static_cast<double>(reading.operations);
+    }
     if (distance_ns) sample.measures[measure::core_to_core_ns] = *distance_ns;
     sample.measures.merge(entrant.system->own_measures());
     return sample;
   }
 
   const RowPlan& plan_;
+  const std::span<const SystemKind> kinds_;
   const RunOptions& options_;
   Row row_;
   std::vector<Entrant> entrants_;
@@ -214,7 +253,7 @@ class RowRun {
 
 }  // namespace
 
-Row run_row(const RowPlan& plan, const RunOptions& options) {
+Row run_row(const RowPlan& plan, std::span<const SystemKind> kinds, const RunOptions& options) {
   RowPlan left = plan;
   if (plan.shape.keys > 1) left.shape.keys = options.keys;
   for (const std::string& id : options.without) {
@@ -223,7 +262,7 @@ Row run_row(const RowPlan& plan, const RunOptions& options) {
     std::erase_if(left.targets, needs_it);
     std::erase_if(left.limits, needs_it);
   }
-  return RowRun(left, options).run();
+  return RowRun(left, kinds, options).run();
 }
 
 }  // namespace grey::compare

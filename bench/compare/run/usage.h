@@ -13,6 +13,8 @@ namespace grey::compare {
 Duration processor_time(const std::vector<pid_t>& processes);
 /// The same of this process.
 Duration own_processor_time();
+/// Of a child of this process, which is left for its owner to collect.
+bool has_ended(pid_t child);
 /// None if the kernel does not tell.
 std::optional<MachineTime> machine_time();
 /// Resident memory, the pages of files that are mapped left out.

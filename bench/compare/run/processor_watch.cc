@@ -1,4 +1,4 @@
-#include "bench/compare/processor_watch.h"
+#include "bench/compare/run/processor_watch.h"
 
 #include <atomic>
 #include <thread>

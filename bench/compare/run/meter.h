@@ -18,7 +18,7 @@
 #include "base/clock.h"
 #include "bench/compare/core/machine_time.h"
 #include "bench/compare/core/report.h"
-#include "bench/compare/load/system_calls.h"
+#include "bench/compare/run/system_calls.h"
 
 namespace grey::compare {
 

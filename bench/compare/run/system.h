@@ -2,14 +2,15 @@
 #pragma once
 #include <sys/types.h>
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "base/error.h"
-#include "bench/compare/load/meter.h"
-#include "bench/compare/load/shape.h"
+#include "bench/compare/run/meter.h"
+#include "bench/compare/run/shape.h"
 
 namespace grey::compare {
 
@@ -20,7 +21,7 @@ class System {
   /// Starts the processes, with their data and logs in `directory`, which is new and empty.
   /// Returns when they serve.
   virtual Status start(const std::string& directory) = 0;
-  /// Of the servers.
+  /// Of the servers: children of this process.
   virtual std::vector<pid_t> processes() const = 0;
   /// Keeps as much under way as `shape` says until the meter has enough, then waits for the rest.
   /// What an operation is refused for goes to the meter; an error means that there was no run.
@@ -44,12 +45,10 @@ struct SystemKind {
   std::string id;
   std::string name;      // for people: "etcd 3.4"
   std::string settings;  // how it is run, and why so
-  std::unique_ptr<System> (*make)(const Programs& programs) = nullptr;
+  std::function<std::unique_ptr<System>(const Programs& programs)> make;
   Built built = Built::nothing;
+  std::uint64_t keys = 0;  // that it holds and is asked for; 0: as many as the row says
+  int fill_depth = 0;      // under way on each connection while it is filled; 0: as in the row
 };
-
-/// All of them.
-const std::vector<SystemKind>& system_kinds();
-const SystemKind& find_system(const std::string& id);
 
 }  // namespace grey::compare

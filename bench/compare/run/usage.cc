@@ -1,5 +1,6 @@
-#include "bench/compare/load/usage.h"
+#include "bench/compare/run/usage.h"
 
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -20,6 +21,12 @@ Duration processor_time(const std::vector<pid_t>& processes) {
 }
 
 Duration own_processor_time() { return processor_time({::getpid()}); }
+
+bool has_ended(pid_t child) {
+  siginfo_t info{};
+  return ::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+         info.si_pid != 0;
+}
 
 std::optional<MachineTime> machine_time() {
   std::string line;

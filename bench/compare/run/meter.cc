@@ -1,9 +1,9 @@
-#include "bench/compare/load/meter.h"
+#include "bench/compare/run/meter.h"
 
 #include <unistd.h>
 
 #include "base/seconds.h"
-#include "bench/compare/load/usage.h"
+#include "bench/compare/run/usage.h"
 
 namespace grey::compare {
 

@@ -1,0 +1,220 @@
+#include "bench/compare/run/runner.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <signal.h>
+#include <sys/wait.h>
+
+#include <barrier>
+#include <filesystem>
+#include <thread>
+
+#include "base/check.h"
+#include "bench/compare/core/wording.h"
+#include "bench/compare/run/usage.h"
+
+namespace grey::compare {
+namespace {
+
+using ::testing::ElementsAre;
+
+/// A server that stands still until it is told to be busy.
+class ChildProcess {
+ public:
+  ChildProcess() : id(::fork()) {
+    if (id == 0) {
+      ::alarm(100);
+      ::raise(SIGSTOP);
+      for (;;) ::getppid();
+    }
+    GREY_CHECK(id > 0);
+    wait_until(WSTOPPED);
+  }
+  ChildProcess(const ChildProcess&) = delete;
+  ChildProcess& operator=(const ChildProcess&) = delete;
+  ~ChildProcess() {
+    crash();
+    wait_until(WEXITED);
+  }
+  void work(Duration time) const {
+    const Duration enough = processor_time({id}) + time;
+    ::kill(id, SIGCONT);
+    while (processor_time({id}) < enough) std::this_thread::yield();
+    ::kill(id, SIGSTOP);
+    wait_until(WSTOPPED);
+  }
+  void crash() const {
+    ::kill(id, SIGKILL);
+    wait_until(WEXITED | WNOWAIT);
+  }
+
+  const pid_t id;
+
+ private:
+  void wait_until(int what) const {
+    siginfo_t info{};
+    ::waitid(P_PID, static_cast<id_t>(id), &info, what);
+  }
+};
+
+/// What a test has a system do, and what it was asked.
+struct Script {
+  Status started;
+  std::vector<pid_t> processes;
+  std::function<Status(std::size_t round)> on_turn = [](std::size_t) { return Status(); };
+  std::vector<Shape> turns;
+  std::vector<bool> filled;  // of each key
+};
+
+class Scripted final : public System {
+ public:
+  explicit Scripted(Script& script) : script_(script) {}
+  Status start(const std::string&) override { return script_.started; }
+  std::vector<pid_t> processes() const override { return script_.processes; }
+  Status drive(const Shape& shape, Meter& meter) override {
+    if (meter.fills()) {
+      EXPECT_EQ(shape.operation, Operation::put);
+      script_.filled.resize(shape.keys);
+      KeyOrder keys(shape);
+      for (auto left = meter.options().operations; left > 0; --left) {
+        script_.filled[keys.next()] = true;
+      }
+      return {};
+    }
+    script_.turns.push_back(shape);
+    meter.adopt({.sample = {.measures = {{measure::per_second, 100},
+                                         {measure::servers_cpu_us, 1},
+                                         {measure::generator_cpu_us, 1}}},
+                 .operations = 100,
+                 .first_failure = {}});
+    return script_.on_turn(script_.turns.size());
+  }
+
+ private:
+  Script& script_;
+};
+
+class CompareRunner : public ::testing::Test {
+ protected:
+  CompareRunner() {
+    options.directory = ::testing::TempDir() + "grey-runner-" + std::to_string(::getpid());
+    options.rounds = 3;
+    options.sync_disks = [] {};
+    for (const std::string& id : plan.systems) {
+      kinds.push_back({id, id, "", [this, id](const Programs& programs) {
+                         return std::make_unique<Scripted>(scripts[id + programs.folder]);
+                       }});
+    }
+    kinds[0].built = Built::servers;
+  }
+  ~CompareRunner() override { std::filesystem::remove_all(options.directory); }
+  Row run() const { return run_row(plan, kinds, options); }
+
+  RowPlan plan{.id = "get",
+               .title = {},
+               .shape = {.operation = Operation::get},
+               .systems = {"a", "b", "c"},
+               .targets = {{measure::per_second, "a", "b", Bound::at_least, 1},
+                           {measure::per_second, "a", "c", Bound::at_least, 1}}};
+  RunOptions options;
+  std::vector<SystemKind> kinds;
+  std::map<std::string, Script> scripts;
+};
+
+TEST_F(CompareRunner, EachRoundBeginsWithAnotherSystemAndWithOtherKeys) {
+  std::string order;
+  for (const std::string& id : plan.systems) {
+    scripts[id].on_turn = [&, id](std::size_t) {
+      order += id;
+      return Status();
+    };
+  }
+  const Row row = run();
+  EXPECT_EQ(order, "abcbcacab");
+  EXPECT_EQ(scripts["b"].turns.at(2).keys_visited, 200u);
+  EXPECT_EQ(verdict(row, row.targets[0]), "met");
+  EXPECT_THAT(row.problems, ElementsAre());
+}
+
+TEST_F(CompareRunner, EveryKeyIsFilledAndALongFillTellsHowFarItIs) {
+  kinds[1].keys = 1'200'000;
+  std::vector<std::string> told;
+  options.progress = [&](const std::string& text) {
+    if (text.contains("filling")) told.push_back(text);
+  };
+  run();
+  EXPECT_EQ(std::ranges::count(scripts["a"].filled, true), 10'000);
+  EXPECT_EQ(std::ranges::count(scripts["b"].filled, true), 1'200'000);
+  EXPECT_EQ(scripts["b"].turns.at(0).keys, 1'200'000u);
+  EXPECT_THAT(told, ElementsAre("get: filling b, 1,200,000 keys to go",
+                                "get: filling b, 200,000 keys to go"));
+}
+
+TEST_F(CompareRunner, SystemsThatFailHaveNoVerdictAndTheOthersGoOn) {
+  scripts["b"].started = fail(ErrorCode::connect_timeout, "no leader");
+  scripts["c"].on_turn = [](std::size_t round) {
+    return round < 2 ? Status() : fail(ErrorCode::peer_closed, "gone");
+  };
+  const Row row = run();
+  EXPECT_EQ(verdict(row, row.targets[0]), "not measured");
+  EXPECT_EQ(verdict(row, row.targets[1]), "rounds are missing");
+  EXPECT_EQ(row.problems.size(), 2u);
+  EXPECT_EQ(scripts["a"].turns.size(), 3u);
+  EXPECT_EQ(scripts["c"].turns.size(), 2u);
+}
+
+TEST_F(CompareRunner, WhoLosesAProcessIsOutThoughItStillAnswers) {
+  const ChildProcess first, second;
+  scripts["a"].processes = {first.id, second.id};
+  scripts["a"].on_turn = [&](std::size_t round) {
+    if (round == 2) second.crash();
+    return Status();
+  };
+  const Row row = run();
+  EXPECT_THAT(row.problems, ElementsAre("a: one of its processes has ended"));
+  EXPECT_EQ(found(row, row.targets[0]).rounds, 1u);
+  EXPECT_FALSE(is_met(row, row.targets[0]));
+}
+
+TEST_F(CompareRunner, WorkThatIsPutOffUntilAfterATurnIsTold) {
+  const ChildProcess prompt, tardy;
+  constexpr Duration work = std::chrono::milliseconds(10);
+  options.rounds = 1;
+  scripts["a"].processes = {prompt.id};
+  scripts["a"].on_turn = [&](std::size_t) {
+    prompt.work(work);
+    return Status();
+  };
+  scripts["b"].processes = {tardy.id};
+  options.sync_disks = [&] { tardy.work(work); };
+  const Row row = run();
+  EXPECT_LT(row.find("a")->rounds[0].measures.at(measure::afterwards_cpu_us), 100);
+  EXPECT_GE(row.find("b")->rounds[0].measures.at(measure::afterwards_cpu_us), 100);
+}
+
+TEST_F(CompareRunner, WhoStaysAwayTakesItsTargetsAlong) {
+  options.without = {"b"};
+  const Row row = run();
+  EXPECT_FALSE(scripts.contains("b"));
+  ASSERT_EQ(row.targets.size(), 1u);
+  EXPECT_EQ(row.targets[0].against, "c");
+}
+
+TEST_F(CompareRunner, InADuetBothBuildsRunAtOnceAndOnlyTheirOwnTimeCounts) {
+  options.before = Programs{.greyd = {}, .folder = " of old"};
+  options.is_duet = true;
+  std::barrier both(2);
+  scripts["a"].on_turn = scripts["a of old"].on_turn = [&](std::size_t) {
+    both.arrive_and_wait();
+    return Status();
+  };
+  const Row row = run();
+  EXPECT_EQ(scripts.size(), 2u);
+  EXPECT_EQ(scripts["a of old"].turns.size(), 3u);
+  ASSERT_EQ(row.targets.size(), 1u);
+  EXPECT_EQ(in_words(row, row.targets[0]), "CPU of the servers per operation ≤ 1x a, before");
+  EXPECT_EQ(spread_of(*row.find("a"), measure::generator_cpu_us).rounds, 0u);
+}
+
+}  // namespace
+}  // namespace grey::compare
