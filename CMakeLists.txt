@@ -8,6 +8,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 list(PREPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/cmake")
 
 include(GreyOptions)
+include(GreyProfile)
 include(GreyDependencies)
 include(GreyUnits)
 include(GreyModule)

@@ -1,7 +1,7 @@
 # Grey: the commands a person types. `make` alone explains them. The real build is CMake's
 # (CMakePresets.json); this file only spares you the flags.
 .DEFAULT_GOAL := help
-.PHONY: help deps build demo install uninstall docs test asan tsan clang asio bench instructions compare fuzz format \
+.PHONY: help deps build pgo demo install uninstall docs test asan tsan clang asio bench instructions compare fuzz format \
   format-check lint model determinism clean
 
 JOBS ?= $(shell nproc)
@@ -38,6 +38,7 @@ help:
 	@echo '  make test          install what is missing, build, run all tests'
 	@echo
 	@echo '  make build         only build (build/$(PRESET)); PRESET=dev compiles a change fastest'
+	@echo '  make pgo           programs and library optimised by a profile; then PRESET=pgo'
 	@echo '  make install       programs and client library (PREFIX=$(PREFIX), DESTDIR); uninstall'
 	@echo '  make docs          the reference of the client library (build/docs/html)'
 	@echo '  make asan tsan     the tests under AddressSanitizer+UBSan, under ThreadSanitizer'
@@ -62,6 +63,15 @@ deps:
 
 build: deps
 	@$(call compile,$(PRESET))
+
+pgo:
+	@tools/install-deps.sh build
+	@cmake --preset pgo -DGREY_PROFILE=generate
+	@cmake --build build/pgo -j $(JOBS) --target greyd greyctl
+	@tools/train.py build/pgo
+	@cmake --preset pgo
+	@cmake --build build/pgo -j $(JOBS) --target greyd greyctl grey completion
+	@echo 'Built in build/pgo. Next: make install, test or compare, with PRESET=pgo.'
 
 # Only the programs that a user has: tests, simulators and benchmarks are two thirds of a build.
 demo:
@@ -111,9 +121,9 @@ instructions: build
 
 compare:
 	@tools/install-deps.sh build compare
-	@cmake --preset release -DGREY_COMPARE=ON
-	@cmake --build build/release -j $(JOBS) --target grey-compare
-	@build/release/bench/compare/grey-compare --output build/compare $(COMPARE)
+	@cmake --preset $(PRESET) -DGREY_COMPARE=ON
+	@cmake --build build/$(PRESET) -j $(JOBS) --target grey-compare
+	@build/$(PRESET)/bench/compare/grey-compare --output build/compare $(COMPARE)
 
 fuzz:
 	@tools/install-deps.sh build test fuzz
