@@ -329,8 +329,8 @@ Status Committer::insert(rocksdb::WriteBatch& changes, const std::vector<rocksdb
 // Many small groups take more room in the journal than in a memtable, which then fills too slowly.
 void Committer::keep_journal_short() {
   if (to_.journal.needed_bytes() <= limits_.journal_bytes_max) return;
-  if (to_.flushes.flushed() < flush_asked_for_) return;
-  flush_asked_for_ = to_.database.GetLatestSequenceNumber();
+  // One that is under way will shorten it. A second would take the last memtable, and stop writes.
+  if (flush_noted_ < to_.flushes.sealed()) return;
   rocksdb::FlushOptions options;
   options.wait = false;
   options.allow_write_stall = true;

@@ -166,7 +166,6 @@ class Committer {
   rocksdb::WriteBatch referring_;   // merged_ with references to what stays in the journal
   bool values_stay_ = false;        // some of the group do
   bool is_journal_behind_ = false;  // does not know that the loop's groups are applied
-  rocksdb::SequenceNumber flush_asked_for_ = 0;
 
   std::thread thread_;  // last: it uses all of the above
 };

@@ -2,7 +2,10 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/sst_partitioner.h>
 #include <rocksdb/table.h>
+
+#include <algorithm>
 
 #include "storage/rocksdb/file_checksum.h"
 #include "storage/rocksdb/giving_way.h"
@@ -29,9 +32,9 @@ void tune_safety(rocksdb::Options& to) {
 }
 
 void tune_memory(rocksdb::Options& to, const RocksDbOptions& from) {
-  // One is filled, the others are being written. Fewer and larger ones make fewer tables that a
-  // read has to look into.
-  to.max_write_buffer_number = 3;
+  // One is filled while the other is written. Fewer and larger ones make fewer tables that a read
+  // has to look into, and fewer merges.
+  to.max_write_buffer_number = 2;
   to.write_buffer_size =
       from.memtable_bytes_max / static_cast<std::size_t>(to.max_write_buffer_number);
   to.min_write_buffer_number_to_merge = 1;
@@ -57,17 +60,31 @@ void tune_memory(rocksdb::Options& to, const RocksDbOptions& from) {
   to.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
 }
 
-void tune_background(rocksdb::Options& to, const RocksDbOptions& from) {
-  to.max_background_jobs = from.background_jobs_max;
-  to.listeners.push_back(std::make_shared<JobsGiveWay>());
+// How often an entry is written anew is most of what a put costs among millions of keys (ADR 0039).
+void tune_levels(rocksdb::Options& to, const RocksDbOptions& from) {
+  // A merge with the next level writes all of that anew, so it is to be worth it: that level is
+  // about as large as what comes. Each table more is one more for reads to look into.
+  constexpr int flushes_a_merge = 8;
+  to.level0_file_num_compaction_trigger = flushes_a_merge;
+  to.max_bytes_for_level_base =
+      flushes_a_merge * std::min<std::uint64_t>(to.write_buffer_size, from.journal_bytes_max);
   to.level_compaction_dynamic_level_bytes = true;
-  // A merge with the next level writes most of that anew, so it is to be worth it: with large
-  // values that is where the time goes. Each table more is one more for reads to look into.
-  to.level0_file_num_compaction_trigger = 6;
+  // A key's first byte tells its kind. A table with the end of one kind and the beginning of
+  // another overlaps all that lies between, changed or not.
+  to.sst_partitioner_factory = rocksdb::NewSstPartitionerFixedPrefixFactory(1);
+  // The default goes by bytes, so it merges small entries that compress well again and again; the
+  // time goes by entries. Not kRoundRobin: it can lose track of the newest version of a key before
+  // RocksDB 11.1 (pull request 14436).
+  to.compaction_pri = rocksdb::kOldestSmallestSeqFirst;
   // The first levels are rewritten soon; below them LZ4 pays for itself.
   to.compression_per_level = {rocksdb::kNoCompression, rocksdb::kNoCompression,
                               rocksdb::kLZ4Compression};
   to.target_file_size_base = from.table_bytes;
+}
+
+void tune_background(rocksdb::Options& to, const RocksDbOptions& from) {
+  to.max_background_jobs = from.background_jobs_max;
+  to.listeners.push_back(std::make_shared<JobsGiveWay>());
   // Merges read their input in pieces of this size, where it would be block by block. Larger ones
   // do not stay in the processor's cache until they are used.
   to.compaction_readahead_size = 256u << 10;
@@ -85,6 +102,7 @@ rocksdb::Options tuned(const RocksDbOptions& options) {
   rocksdb::Options to;
   tune_safety(to);
   tune_memory(to, options);
+  tune_levels(to, options);
   tune_background(to, options);
   return to;
 }

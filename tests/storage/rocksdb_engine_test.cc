@@ -32,6 +32,7 @@ TEST_F(RocksDbEngineTest, WhatQueuesDuringASyncSharesTheNextAndOnePost) {
 }
 
 TEST_F(RocksDbEngineTest, CommitsDoNotWaitForALargeValue) {
+  const std::uint64_t empty_bytes = engine_->counters().memtable_bytes;
   std::atomic<bool> may_go_on = false;
   std::optional<Status> written;
   engine_->put_large(
@@ -46,7 +47,7 @@ TEST_F(RocksDbEngineTest, CommitsDoNotWaitForALargeValue) {
   may_go_on = true;
   executor_.run_until([&] { return written.has_value(); });
   EXPECT_TRUE(*written);
-  EXPECT_LT(engine_->counters().memtable_bytes, 1u << 20) << "it passes no log";
+  EXPECT_LT(engine_->counters().memtable_bytes, empty_bytes + (64u << 10)) << "it passes no log";
   ASSERT_EQ(reopening(), ErrorCode::ok);
   std::optional<std::size_t> size;
   engine_->get("large", nullptr, [&](auto value) { size = value->value_or("").size(); });

@@ -154,24 +154,30 @@ TEST_P(RocksDbStalls, TheLoopWaitsForNobodyWhenTheDeviceIsFullAndHasRoomAgain) {
 
 INSTANTIATE_TEST_SUITE_P(Writer, RocksDbStalls, ::testing::Bool(), writer_name);
 
-// Who makes answered commits readable must not wait for the journal while there are any.
-class RocksDbStalledJournal : public RocksDbWriters {
+/// Once it is armed, the next call of a kind stalls until the test lets it go on.
+class RocksDbStalledOnce : public RocksDbWriters {
  protected:
-  RocksDbStalledJournal() {
+  explicit RocksDbStalledOnce(const std::string& kind) {
     options_.file_system = std::make_shared<StallingFileSystem>(
-        disk_, [this](const std::string& call, const std::string& path) {
-          if (kind_of(call, path) != "sync .journal" || !is_armed_.exchange(false)) return;
+        disk_, [this, kind](const std::string& call, const std::string& path) {
+          if (kind_of(call, path) != kind || !is_armed_.exchange(false)) return;
           executor_.post_from_any_thread([this] { has_stalled_ = true; });
           // The time only ends what would be a deadlock.
-          EXPECT_EQ(go_on_.get_future().wait_for(std::chrono::seconds(10)),
+          EXPECT_EQ(go_on_.get_future().wait_for(std::chrono::seconds(30)),
                     std::future_status::ready);
         });
   }
-  ~RocksDbStalledJournal() override { engine_.reset(); }
+  ~RocksDbStalledOnce() override { engine_.reset(); }
 
   std::atomic<bool> is_armed_ = false;
   bool has_stalled_ = false;
   std::promise<void> go_on_;
+};
+
+// Who makes answered commits readable must not wait for the journal while there are any.
+class RocksDbStalledJournal : public RocksDbStalledOnce {
+ protected:
+  RocksDbStalledJournal() : RocksDbStalledOnce("sync .journal") {}
 };
 
 TEST_P(RocksDbStalledJournal, WhatWasAnsweredIsReadMeanwhile) {
@@ -187,6 +193,27 @@ TEST_P(RocksDbStalledJournal, WhatWasAnsweredIsReadMeanwhile) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Writer, RocksDbStalledJournal, ::testing::Bool(), writer_name);
+
+class RocksDbStalledFlush : public RocksDbStalledOnce {
+ protected:
+  RocksDbStalledFlush() : RocksDbStalledOnce("create .sst") {
+    options_.memtable_bytes_max = 1u << 20;
+    options_.journal_bytes_max = 2u << 20;
+  }
+};
+
+TEST_P(RocksDbStalledFlush, AJournalThatGetsLongMeanwhileStopsNoWrites) {
+  is_armed_ = true;
+  for (int number = 0; number < 200; ++number) ASSERT_EQ(commit(number, 3000), ErrorCode::ok);
+  EXPECT_TRUE(holds(199));
+  executor_.run_until([&] { return has_stalled_; });
+  // Each takes a block of the journal, and next to nothing of the memtable.
+  for (int number = 200; number < 1000; ++number) ASSERT_EQ(commit(number), ErrorCode::ok);
+  EXPECT_TRUE(holds(999));
+  go_on_.set_value();
+}
+
+INSTANTIATE_TEST_SUITE_P(Writer, RocksDbStalledFlush, ::testing::Bool(), writer_name);
 
 }  // namespace
 }  // namespace grey::storage
