@@ -4,6 +4,9 @@ grey_program(storage_bench SOURCES storage_bench.cc DEPS storage_rocksdb storage
 grey_program(leaves_bench SOURCES leaves.cc
   DEPS storage_rocksdb storage_testing cluster_repair cluster_store transport_select
   LIBS benchmark::benchmark benchmark::benchmark_main)
+grey_program(merges_bench SOURCES merges.cc
+  DEPS base storage_rocksdb storage_testing cluster_register cluster_ring cluster_store load_core
+  LIBS CLI11::CLI11)
 grey_program(codec_bench SOURCES codec.cc DEPS base protocol cluster_config cluster_register
   LIBS benchmark::benchmark benchmark::benchmark_main)
 grey_program(transport_echo_bench

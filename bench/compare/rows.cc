@@ -212,14 +212,17 @@ void add_long_rows(std::vector<RowPlan>& rows) {
                   {"grey", "grey-10m-keys"},
                   {{per_second, "grey-10m-keys", "grey", at_least, 0.8}},
                   true});
-  rows.back().time_factor = 15;  // or tables would be merged between the turns, and cost nothing
+  // Tables are merged about once in a million puts. The median of shorter turns would have no
+  // merge.
+  constexpr int long_turns = 60;
+  rows.back().time_factor = long_turns;
   rows.push_back({"keys-limit",
                   "put with ten million keys, skeleton with RocksDB",
                   puts,
                   {"skeleton-rocksdb", "skeleton-10m-keys"},
                   {},
                   true,
-                  15});
+                  long_turns});
   rows.back().limits = {{per_second, "skeleton-10m-keys", "skeleton-rocksdb", at_least, 0.8}};
 }
 
