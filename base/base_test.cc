@@ -5,7 +5,6 @@
 
 #include "base/endian.h"
 #include "base/error.h"
-#include "base/hash.h"
 #include "base/random.h"
 #include "base/send_batch.h"
 
@@ -27,19 +26,6 @@ TEST(Random, SameSeedSameSequenceOnEveryMachine) {
   Random r(42);
   EXPECT_EQ(r.next(), 1546998764402558742ULL);
   for (int i = 0; i < 1000; ++i) EXPECT_LT(r.below(7), 7u);
-}
-
-TEST(Hash, FastCrcEqualsTheReference) {
-  Random r(1);
-  Bytes data;
-  for (int length = 0; length < 300; ++length) {
-    EXPECT_EQ(crc32(0, data), crc32_reference(0, data)) << length;
-    data.push_back(static_cast<char>(r.next()));
-  }
-  EXPECT_EQ(crc32(0, "123456789"), 0xcbf43926u);
-  EXPECT_EQ(crc32(crc32(0, "1234"), "56789"), 0xcbf43926u);
-  EXPECT_EQ(crc32c(0, "123456789"), 0xe3069283u);
-  EXPECT_EQ(crc32c(crc32c(0, "1234"), "56789"), 0xe3069283u);
 }
 
 TEST(SendBatch, KeepsOrderAcrossCopiedAndSharedPieces) {

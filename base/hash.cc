@@ -16,9 +16,24 @@
 #include <new>
 
 namespace grey {
+namespace {
+
+// xxHash 0.8.1 and ISA-L 2.30 return from their AVX-512 code with the upper parts of the vector
+// registers in use. Until somebody clears them, which may be never, all of the thread's SSE code
+// pays for keeping them (Intel's optimization manual, "Mixing AVX code with SSE code").
+template <typename Hash>
+Hash with_clean_registers(Hash hash) noexcept {
+#ifdef __x86_64__
+  // No vector lives across the call that has just been made, so none is lost.
+  if (__builtin_cpu_supports("avx")) asm volatile("vzeroupper" ::: "memory");
+#endif
+  return hash;
+}
+
+}  // namespace
 
 std::uint64_t xxh3_64(ByteView bytes, std::uint64_t seed) noexcept {
-  return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
+  return with_clean_registers(XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed));
 }
 
 std::uint64_t xxh3_64_joined(ByteView first, ByteView rest, std::uint64_t seed) {
@@ -28,16 +43,17 @@ std::uint64_t xxh3_64_joined(ByteView first, ByteView rest, std::uint64_t seed) 
   XXH3_64bits_reset_withSeed(state.get(), seed);
   XXH3_64bits_update(state.get(), first.data(), first.size());
   XXH3_64bits_update(state.get(), rest.data(), rest.size());
-  return XXH3_64bits_digest(state.get());
+  return with_clean_registers(XXH3_64bits_digest(state.get()));
 }
 
 Hash128 xxh3_128(ByteView bytes) noexcept {
-  const XXH128_hash_t h = XXH3_128bits(bytes.data(), bytes.size());
+  const XXH128_hash_t h = with_clean_registers(XXH3_128bits(bytes.data(), bytes.size()));
   return {h.high64, h.low64};
 }
 
 std::uint32_t crc32(std::uint32_t crc, ByteView bytes) noexcept {
-  return crc32_gzip_refl(crc, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+  return with_clean_registers(
+      crc32_gzip_refl(crc, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size()));
 }
 
 std::uint32_t crc32_reference(std::uint32_t crc, ByteView bytes) noexcept {
@@ -53,7 +69,7 @@ std::uint32_t crc32c(std::uint32_t crc, ByteView bytes) noexcept {
     crc = crc32_iscsi(reinterpret_cast<unsigned char*>(const_cast<char*>(bytes.data())),
                       static_cast<int>(std::min(bytes.size(), bytes_max)), crc);
   }
-  return ~crc;
+  return with_clean_registers(~crc);
 }
 
 }  // namespace grey
