@@ -122,6 +122,8 @@ int run(const Arguments& arguments) {
   if (!arguments.before.empty()) options.before = programs_in(fs::absolute(arguments.before));
   options.is_duet = arguments.is_duet;
   options.directory = output / "grey-compare-data";  // is removed: no name of the user's
+  options.failures_directory = output / "grey-compare-failures";
+  fs::remove_all(options.failures_directory);  // they belong to the report that this one replaces
   options.without = arguments.without;
   options.keys = arguments.keys;
   options.rounds = arguments.rounds;

@@ -18,7 +18,7 @@ class GreyServer : public System {
     port_ = ports->front();
     std::vector<std::string> command = {program_, std::to_string(port_)};
     command.insert(command.end(), arguments_.begin(), arguments_.end());
-    const Status up = processes_.start(command, directory + "/log");
+    const Status up = processes_.start(command, directory + "/server.log");
     return up ? processes_.wait_for(port_) : up;
   }
   std::vector<pid_t> processes() const override { return processes_.ids(); }

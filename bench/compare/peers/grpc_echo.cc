@@ -32,7 +32,8 @@ class GrpcEcho final : public System {
     const auto ports = processes_.reserve_ports(1);
     if (!ports) return std::unexpected(ports.error());
     target_ = "127.0.0.1:" + std::to_string(ports->front());
-    if (Status up = processes_.start({program_, target_}, directory + "/log"); !up) return up;
+    if (Status up = processes_.start({program_, target_}, directory + "/server.log"); !up)
+      return up;
     return processes_.wait_for(ports->front());
   }
   std::vector<pid_t> processes() const override { return processes_.ids(); }

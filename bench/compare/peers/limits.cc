@@ -44,7 +44,7 @@ class BareSystem : public System {
     if (!ports) return std::unexpected(ports.error());
     port_ = ports->front();
     const Status up =
-        processes_.start({program_, what_, std::to_string(port_)}, directory + "/log");
+        processes_.start({program_, what_, std::to_string(port_)}, directory + "/server.log");
     return up ? processes_.wait_for(port_) : up;
   }
   std::vector<pid_t> processes() const override { return processes_.ids(); }
@@ -180,7 +180,7 @@ class Skeleton final : public System {
       std::vector<std::string> arguments = {program_, leads ? lead : "follow", name(i)};
       if (leads) arguments.insert(arguments.end(), {name(i - 2), name(i - 1)});
       if (keeps_ != Keeps::nothing) arguments.push_back(directory + "/" + name(i));
-      if (Status up = processes_.start(arguments, directory + "/log"); !up) return up;
+      if (Status up = processes_.start(arguments, directory + "/server.log"); !up) return up;
       if (Status up = processes_.wait_for((*ports)[i]); !up) return up;
       if (leads) leaders_.push_back((*ports)[i]);
     }
@@ -221,7 +221,7 @@ class Mesh final : public System {
     for (std::size_t i = 0; i < members_; ++i) {
       std::vector<std::string> arguments = {program_, "mesh", name(i), directory + "/" + name(i)};
       for (std::size_t other = 1; other < members_; ++other) arguments.push_back(name(i + other));
-      if (Status up = processes_.start(arguments, directory + "/log"); !up) return up;
+      if (Status up = processes_.start(arguments, directory + "/server.log"); !up) return up;
       if (Status up = processes_.wait_for(ports_[i]); !up) return up;
     }
     return {};

@@ -92,7 +92,7 @@ class Redis final : public System {
       const std::string home = directory + "/" + std::to_string(port);
       std::filesystem::create_directories(home);
       const std::vector<std::string> arguments = arguments_for(port, home);
-      if (Status started = processes_.start(arguments, home + "/log"); !started) return started;
+      if (Status started = processes_.start(arguments, home + ".log"); !started) return started;
       if (Status up = processes_.wait_for(port); !up) return up;
     }
     return durable_ ? wait_for_replicas() : Status{};

@@ -8,6 +8,7 @@
 #include "base/seconds.h"
 #include "bench/compare/core/machine_time.h"
 #include "bench/compare/core/wording.h"
+#include "bench/compare/run/logs.h"
 #include "bench/compare/run/processor_watch.h"
 #include "bench/compare/run/usage.h"
 
@@ -18,6 +19,7 @@ namespace {
 using std::chrono::milliseconds;
 
 struct Entrant {
+  std::string id;
   std::string name;
   const SystemKind& kind;
   std::unique_ptr<System> system;  // null once it has failed
@@ -108,11 +110,16 @@ class RowRun {
            const std::string& name_suffix) {
     const std::string id = kind.id + id_suffix, name = kind.name + name_suffix;
     row_.contestants.push_back({.id = id, .name = name});
-    entrants_.push_back({name, kind, kind.make(programs)});
-    start(entrants_.back(), options_.directory + "/" + id);
+    entrants_.push_back({id, name, kind, kind.make(programs)});
+    start(entrants_.back());
   }
 
-  void start(Entrant& entrant, const std::string& directory) {
+  std::string directory_of(const Entrant& entrant) const {
+    return options_.directory + "/" + entrant.id;
+  }
+
+  void start(Entrant& entrant) {
+    const std::string directory = directory_of(entrant);
     options_.progress(plan_.id + ": starting " + entrant.name);
     std::filesystem::remove_all(directory);
     std::filesystem::create_directories(directory);
@@ -124,8 +131,20 @@ class RowRun {
     let_settle(entrant.name, *entrant.system);
   }
 
+  void note_failure(const Entrant& entrant, const std::string& why) {
+    const std::string folder = options_.failures_directory + "/" + plan_.id + "/" + entrant.id;
+    const Result<std::size_t> kept = copy_logs(directory_of(entrant), folder);
+    std::string problem = entrant.name + ": " + why;
+    if (!kept) {
+      problem += " (its logs are lost: " + kept.error().message() + ")";
+    } else if (*kept > 0) {
+      problem += " (logs: " + folder + ")";
+    }
+    row_.problems.push_back(std::move(problem));
+  }
+
   void withdraw(Entrant& entrant, const std::string& why) {
-    row_.problems.push_back(entrant.name + ": " + why);
+    note_failure(entrant, why);
     entrant.system.reset();
   }
 
@@ -217,8 +236,7 @@ class RowRun {
     const Reading& reading = turn.meter->reading();
     const std::optional<double> distance_ns = core_to_core_ns();
     entrant.operations += reading.operations;
-    const std::string& name = entrant.name;
-    let_settle(name, *entrant.system);
+    let_settle(entrant.name, *entrant.system);
     const std::vector<pid_t> processes = entrant.system->processes();
     // Two nodes of three go on answering, and faster.
     if (std::ranges::any_of(processes, has_ended)) {
@@ -230,8 +248,8 @@ class RowRun {
       return {};
     }
     if (reading.failures > 0) {
-      row_.problems.push_back(name + ": " + std::to_string(reading.failures) +
-                              " operations failed: " + reading.first_failure);
+      note_failure(entrant, std::to_string(reading.failures) +
+                                " operations failed: " + reading.first_failure);
     }
     Sample sample = reading.sample;
     if (!processes.empty() && reading.operations > 0) {

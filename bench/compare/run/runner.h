@@ -16,7 +16,8 @@ namespace grey::compare {
 struct RunOptions {
   Programs programs;
   std::optional<Programs> before = {};    // an earlier build's: only Grey takes part then, and it
-  std::string directory;                  // of data and logs; each row empties it
+  std::string directory;                  // of data and logs; later rows write over them
+  std::string failures_directory;         // keeps the logs of systems that failed
   std::vector<std::string> without = {};  // systems
   /// With `before`: both builds have their turn at the same time, so that whatever the host does
   /// meets them alike (Bulej et al., "Duet benchmarking", ICPE 2020). Only processor time counts.
@@ -30,7 +31,8 @@ struct RunOptions {
 };
 
 /// `kinds` has all systems that the plan names. One that fails, or loses a process, is named in
-/// Row::problems and has no figures from that round on; the others go on. Blocks.
+/// Row::problems, with where its logs are kept, and has no figures from that round on; the others
+/// go on. Blocks.
 Row run_row(const RowPlan& plan, std::span<const SystemKind> kinds, const RunOptions& options);
 
 }  // namespace grey::compare

@@ -7,6 +7,7 @@
 
 #include <barrier>
 #include <filesystem>
+#include <fstream>
 #include <thread>
 
 #include "base/check.h"
@@ -17,6 +18,9 @@ namespace grey::compare {
 namespace {
 
 using ::testing::ElementsAre;
+using ::testing::EndsWith;
+using ::testing::HasSubstr;
+using ::testing::UnorderedElementsAre;
 
 /// A server that stands still until it is told to be busy.
 class ChildProcess {
@@ -60,6 +64,8 @@ class ChildProcess {
 /// What a test has a system do, and what it was asked.
 struct Script {
   Status started;
+  std::vector<std::string> files;  // that it makes when it starts
+  std::uint64_t failures = 0;      // in each turn
   std::vector<pid_t> processes;
   std::function<Status(std::size_t round)> on_turn = [](std::size_t) { return Status(); };
   std::vector<Shape> turns;
@@ -69,7 +75,11 @@ struct Script {
 class Scripted final : public System {
  public:
   explicit Scripted(Script& script) : script_(script) {}
-  Status start(const std::string&) override { return script_.started; }
+  Status start(const std::string& directory) override {
+    std::filesystem::create_directory(directory + "/data");
+    for (const std::string& file : script_.files) std::ofstream(directory + "/" + file) << file;
+    return script_.started;
+  }
   std::vector<pid_t> processes() const override { return script_.processes; }
   Status drive(const Shape& shape, Meter& meter) override {
     if (meter.fills()) {
@@ -86,6 +96,7 @@ class Scripted final : public System {
                                          {measure::servers_cpu_us, 1},
                                          {measure::generator_cpu_us, 1}}},
                  .operations = 100,
+                 .failures = script_.failures,
                  .first_failure = {}});
     return script_.on_turn(script_.turns.size());
   }
@@ -98,6 +109,7 @@ class CompareRunner : public ::testing::Test {
  protected:
   CompareRunner() {
     options.directory = ::testing::TempDir() + "grey-runner-" + std::to_string(::getpid());
+    options.failures_directory = options.directory + "/failures";
     options.rounds = 3;
     options.sync_disks = [] {};
     for (const std::string& id : plan.systems) {
@@ -161,6 +173,35 @@ TEST_F(CompareRunner, SystemsThatFailHaveNoVerdictAndTheOthersGoOn) {
   EXPECT_EQ(row.problems.size(), 2u);
   EXPECT_EQ(scripts["a"].turns.size(), 3u);
   EXPECT_EQ(scripts["c"].turns.size(), 2u);
+}
+
+TEST_F(CompareRunner, TheLogsOfWhoFailsOutliveTheNextRowAndNothingElseDoes) {
+  for (const std::string& id : plan.systems) scripts[id].files = {"1.log", "wal", "data/2.log"};
+  scripts["a"].started = fail(ErrorCode::connect_timeout, "no leader");
+  scripts["b"].failures = 1;
+  options.rounds = 2;
+  const std::string a = options.failures_directory + "/get/a";
+  const std::string b = options.failures_directory + "/get/b";
+  EXPECT_THAT(run().problems,
+              ElementsAre(EndsWith("(logs: " + a + ")"), EndsWith("(logs: " + b + ")"),
+                          EndsWith("(logs: " + b + ")")));
+  scripts.clear();
+  plan.id = "next";
+  run();
+  std::vector<std::string> kept;
+  for (const auto& entry :
+       std::filesystem::recursive_directory_iterator(options.failures_directory)) {
+    if (entry.is_regular_file()) kept.push_back(entry.path());
+  }
+  EXPECT_THAT(kept, UnorderedElementsAre(a + "/1.log", b + "/1.log"));
+}
+
+TEST_F(CompareRunner, LogsThatCannotBeKeptDoNotEndTheRun) {
+  options.failures_directory = "/dev/null";
+  scripts["b"].files = {"1.log"};
+  scripts["b"].started = fail(ErrorCode::connect_timeout, "no leader");
+  EXPECT_THAT(run().problems, ElementsAre(HasSubstr("its logs are lost")));
+  EXPECT_EQ(scripts["c"].turns.size(), 3u);
 }
 
 TEST_F(CompareRunner, WhoLosesAProcessIsOutThoughItStillAnswers) {

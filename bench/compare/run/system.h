@@ -18,8 +18,8 @@ namespace grey::compare {
 class System {
  public:
   virtual ~System() = default;  // ends its processes, and waits for that
-  /// Starts the processes, with their data and logs in `directory`, which is new and empty.
-  /// Returns when they serve.
+  /// Starts the processes, with their data in `directory`, which is new and empty, and what they
+  /// print in `directory`/NAME.log. Returns when they serve.
   virtual Status start(const std::string& directory) = 0;
   /// Of the servers: children of this process.
   virtual std::vector<pid_t> processes() const = 0;
