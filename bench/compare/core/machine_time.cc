@@ -38,7 +38,6 @@ double busy_percent(const MachineTime& before, const MachineTime& after) {
 }
 
 std::vector<std::string> disturbances_of(const Row& row) {
-  constexpr double harmless_percent = 10;
   constexpr std::pair<const char*, const char*> takers[] = {
       {measure::stolen_percent, "the host"}, {measure::others_percent, "the other systems"}};
   std::vector<std::string> out;

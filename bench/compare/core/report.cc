@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
+#include <optional>
 
 namespace grey::compare {
 
@@ -40,7 +42,13 @@ Spread spread_of(const Contestant& contestant, const std::string& measure) {
   return spread_of(std::move(values));
 }
 
-Spread found(const Row& row, const Target& target) {
+static bool was_hindered(const Sample& turn) {
+  const auto taken = turn.measures.find(measure::others_percent);
+  return taken != turn.measures.end() && taken->second > harmless_percent;
+}
+
+/// `if_hindered`, if any, stands for the ratio to a turn that the other systems took much of.
+static Spread ratios_of(const Row& row, const Target& target, std::optional<double> if_hindered) {
   const Contestant* of = row.find(target.of);
   if (of == nullptr) return {};
   if (target.against.empty()) return spread_of(*of, target.measure);
@@ -53,10 +61,17 @@ Spread found(const Row& row, const Target& target) {
     const auto a = mine.find(target.measure);
     const auto b = theirs.find(target.measure);
     if (a != mine.end() && b != theirs.end() && b->second > 0) {
-      ratios.push_back(a->second / b->second);
+      const double ratio = a->second / b->second;
+      ratios.push_back(was_hindered(against->rounds[i]) ? if_hindered.value_or(ratio) : ratio);
     }
   }
   return spread_of(std::move(ratios));
+}
+
+Spread found(const Row& row, const Target& target) { return ratios_of(row, target, std::nullopt); }
+
+bool keeps_to(const Target& target, double value) noexcept {
+  return target.bound == Bound::at_least ? value >= target.value : value <= target.value;
 }
 
 bool is_complete(const Row& row, const Target& target) {
@@ -66,9 +81,9 @@ bool is_complete(const Row& row, const Target& target) {
 
 bool is_met(const Row& row, const Target& target) {
   if (!is_complete(row, target)) return false;
-  const Spread spread = found(row, target);
-  return target.bound == Bound::at_least ? spread.median >= target.value
-                                         : spread.median <= target.value;
+  const double worst =
+      target.bound == Bound::at_least ? 0 : std::numeric_limits<double>::infinity();
+  return keeps_to(target, ratios_of(row, target, worst).median);
 }
 
 bool is_within_spread(const Row& row, const Target& target) {

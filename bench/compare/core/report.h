@@ -82,12 +82,18 @@ struct Row {
   const Contestant* find(const std::string& contestant) const noexcept;
 };
 
+/// So much of a turn may go to the host, or to systems that ought to rest.
+inline constexpr double harmless_percent = 10;
+
 Spread spread_of(const Contestant& contestant, const std::string& measure);
 /// What a target is held against. Rounds that one of the two missed do not count.
 Spread found(const Row& row, const Target& target);
+/// Whether such a figure is within the bound.
+bool keeps_to(const Target& target, double value) noexcept;
 /// Every round has counted, and there was one. Those that are missing would have been the worst.
 bool is_complete(const Row& row, const Target& target);
-/// By the median. False unless it is complete.
+/// By the median, in which a round counts as lost if the other systems took more than
+/// harmless_percent of the turn that is compared with. False unless it is complete.
 bool is_met(const Row& row, const Target& target);
 /// Some rounds keep to the bound and others do not: the medians' verdict may be another next time.
 bool is_within_spread(const Row& row, const Target& target);

@@ -69,6 +69,30 @@ TEST(Verdict, SaysWhetherRoundsDisagree) {
   EXPECT_EQ(verdict_for(5.5), "missed");
 }
 
+// The figures of a real run, in which compactions went on through two of the neighbour's turns.
+TEST(Verdict, IsNotWonByHinderingTheOther) {
+  Row row{.id = "keys",
+          .title = "",
+          .contestants = {contestant("many", {12039, 14731, 12806, 6367, 9342}),
+                          contestant("few", {13621, 19791, 19757, 7895, 11030})}};
+  const auto verdict_for = [&](Bound bound, double value) {
+    return verdict(row, {measure::per_second, "many", "few", bound, value});
+  };
+  const auto hinder = [&](Contestant& whom, double percent) {
+    for (const std::size_t round : {3u, 4u})
+      whom.rounds[round].measures[measure::others_percent] = percent;
+  };
+  hinder(row.contestants[0], 60);
+  hinder(row.contestants[1], harmless_percent);
+  EXPECT_EQ(verdict_for(Bound::at_least, 0.8), "met");
+  hinder(row.contestants[1], 60);
+  EXPECT_EQ(verdict_for(Bound::at_least, 0.8), "flattered by disturbed rounds");
+  EXPECT_EQ(verdict_for(Bound::at_most, 0.85), "flattered by disturbed rounds");
+  EXPECT_EQ(verdict_for(Bound::at_least, 0.6), "met");  // by the three others alone
+  EXPECT_EQ(verdict_for(Bound::at_most, 0.9), "met");
+  EXPECT_EQ(verdict_for(Bound::at_least, 0.9), "missed");
+}
+
 TEST(Verdict, NeedsEveryRoundOfBoth) {
   for (const std::size_t who : {0u, 1u}) {
     Row row = two_systems();

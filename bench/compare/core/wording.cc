@@ -92,6 +92,7 @@ std::string verdict(const Row& row, const Target& target) {
   if (found(row, target).rounds == 0) return "not measured";
   if (!is_complete(row, target)) return "rounds are missing";
   if (is_met(row, target)) return "met";
+  if (keeps_to(target, found(row, target).median)) return "flattered by disturbed rounds";
   return is_within_spread(row, target) ? "missed, within the spread" : "missed";
 }
 

@@ -18,7 +18,7 @@ std::string figure(const Spread& spread);
 std::string in_words(const Row& row, const Target& target);
 /// "1.40 % of the time; up to 7.10 ms at once; one moment in 1,000 waits for 5.20 ms or longer".
 std::string in_words(const Pauses& pauses);
-/// "met", "missed", "rounds are missing" or "not measured".
+/// "met", "missed", "flattered by disturbed rounds", "rounds are missing" or "not measured".
 std::string verdict(const Row& row, const Target& target);
 
 struct Column {

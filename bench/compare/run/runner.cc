@@ -34,9 +34,9 @@ struct Turn {
 };
 
 /// Until what the last load left behind (flushes, compactions) is over: it would be in the way of
-/// the next system. False if it is not after `patience`.
-bool settle(const std::vector<pid_t>& processes, Duration patience) {
-  constexpr Duration step = milliseconds(100), quiet = milliseconds(10);
+/// the next system. That is when a whole `step` has been quiet. False if none has after `patience`.
+bool settle(const std::vector<pid_t>& processes, Duration step, Duration patience) {
+  const Duration quiet = step / 10;
   if (processes.empty()) return true;
   Duration before = processor_time(processes);
   for (Duration waited{}; waited < patience; waited += step) {
@@ -180,7 +180,10 @@ class RowRun {
   // Who works on through the others' turns makes them slow, and so itself look good.
   void let_settle(const std::string& name, const System& system) {
     options_.sync_disks();
-    if (settle(system.processes(), std::chrono::seconds(plan_.is_long ? 60 : 2))) return;
+    const Duration patience = std::chrono::seconds(plan_.is_long ? 60 : 2);
+    // Long turns leave long compactions, which stand still for tenths of a second now and then.
+    const auto step = std::clamp<Duration>(turn_length() / 10, milliseconds(100), patience / 2);
+    if (settle(system.processes(), step, patience)) return;
     const std::string problem = name + " was still at work in another's turn: ratios flatter it";
     if (std::ranges::count(row_.problems, problem) == 0) row_.problems.push_back(problem);
   }
