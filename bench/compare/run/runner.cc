@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/seconds.h"
 #include "bench/compare/core/machine_time.h"
+#include "bench/compare/core/rest.h"
 #include "bench/compare/core/wording.h"
 #include "bench/compare/run/logs.h"
 #include "bench/compare/run/processor_watch.h"
@@ -32,21 +33,6 @@ struct Turn {
   Status driven;
   Duration servers_time{};  // that they had taken when it ended
 };
-
-/// Until what the last load left behind (flushes, compactions) is over: it would be in the way of
-/// the next system. That is when a whole `step` has been quiet. False if none has after `patience`.
-bool settle(const std::vector<pid_t>& processes, Duration step, Duration patience) {
-  const Duration quiet = step / 10;
-  if (processes.empty()) return true;
-  Duration before = processor_time(processes);
-  for (Duration waited{}; waited < patience; waited += step) {
-    std::this_thread::sleep_for(step);
-    const Duration now = processor_time(processes);
-    if (now - before <= quiet) return true;
-    before = now;
-  }
-  return false;
-}
 
 const SystemKind& find_system(std::span<const SystemKind> kinds, const std::string& id) {
   const auto it = std::ranges::find(kinds, id, &SystemKind::id);
@@ -181,9 +167,13 @@ class RowRun {
   void let_settle(const std::string& name, const System& system) {
     options_.sync_disks();
     const Duration patience = std::chrono::seconds(plan_.is_long ? 60 : 2);
-    // Long turns leave long compactions, which stand still for tenths of a second now and then.
-    const auto step = std::clamp<Duration>(turn_length() / 10, milliseconds(100), patience / 2);
-    if (settle(system.processes(), step, patience)) return;
+    const std::vector<pid_t> processes = system.processes();
+    const auto work_during = [&](Duration step) {
+      const Duration before = processor_time(processes);
+      std::this_thread::sleep_for(step);
+      return processor_time(processes) - before;
+    };
+    if (processes.empty() || await_rest(turn_length(), patience, work_during)) return;
     const std::string problem = name + " was still at work in another's turn: ratios flatter it";
     if (std::ranges::count(row_.problems, problem) == 0) row_.problems.push_back(problem);
   }
