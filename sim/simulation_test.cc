@@ -38,10 +38,12 @@ TEST_P(Seeds, EveryHistoryIsLinearizable) {
 
 std::vector<Block> blocks() {
   std::vector<Block> out;
-  for (std::uint64_t i = 0; i < 4; ++i) {
-    out.push_back({"hostile", i});
-    out.push_back({"contention", i});
+  // Small blocks, so that on a slow and busy host none comes near the time that means a hang.
+  for (std::uint64_t i = 0; i < 20; ++i) {
+    out.push_back({"hostile", i, seeds_per_block / 5});
+    out.push_back({"contention", i, seeds_per_block / 5});
   }
+  for (std::uint64_t i = 0; i < 10; ++i) out.push_back({"wide", i, seeds_per_block / 5});
   // Values that may be gone at any time leave the checker more to try.
   for (std::uint64_t i = 0; i < 5; ++i) out.push_back({"expiry", i, seeds_per_block / 5});
   for (std::uint64_t i = 0; i < 5; ++i) out.push_back({"repair", i, seeds_per_block / 5});
@@ -49,7 +51,6 @@ std::vector<Block> blocks() {
   for (std::uint64_t i = 0; i < 5; ++i) out.push_back({"memory", i, seeds_per_block / 5});
   for (std::uint64_t i = 0; i < 2; ++i) {
     out.push_back({"home", i, seeds_per_block / 2});
-    out.push_back({"wide", i});
     out.push_back({"busy", i, seeds_per_block / 2});
   }
   out.push_back({"calm", 0});

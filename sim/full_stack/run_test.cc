@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
 #include <ostream>
 
 namespace grey::sim::full_stack {
@@ -81,64 +82,48 @@ TEST(FullStack, TheSameSeedIsTheSameRun) {
   }
 }
 
+std::map<std::string, std::uint64_t> faults_of(const FullRunReport& run) {
+  return {
+      {"nemesis.kills", run.nemesis.kills},
+      {"nemesis.machine_losses", run.nemesis.machine_losses},
+      {"nemesis.sync_point_kills", run.nemesis.sync_point_kills},
+      {"nemesis.pauses", run.nemesis.pauses},
+      {"nemesis.drains", run.nemesis.drains},
+      {"nemesis.partitions", run.nemesis.partitions},
+      {"nemesis.one_way_partitions", run.nemesis.one_way_partitions},
+      {"nemesis.resets", run.nemesis.resets},
+      {"nemesis.clogs", run.nemesis.clogs},
+      {"nemesis.slow_disks", run.nemesis.slow_disks},
+      {"nemesis.sync_failures", run.nemesis.sync_failures},
+      {"nemesis.crash_loops", run.nemesis.crash_loops},
+      {"disk_faults.lost", run.disk_faults.lost},
+      {"disk_faults.rolled_back", run.disk_faults.rolled_back},
+      {"disk_faults.records_rotten", run.disk_faults.records_rotten},
+      {"disk_faults.writes_misdirected", run.disk_faults.writes_misdirected},
+      {"network.split_sends", run.network.split_sends},
+      {"network.split_receives", run.network.split_receives},
+      {"network.short_sends", run.network.short_sends},
+      {"network.windows_full", run.network.windows_full},
+      {"network.bit_flips", run.network.bit_flips},
+      {"network.losses", run.network.losses},
+      {"disks.lost_batches", run.disks.lost_batches},
+      {"disks.commit_io_errors", run.disks.commit_io_errors},
+      {"disks.commits_refused_full", run.disks.commits_refused_full},
+      {"disks.read_io_errors", run.disks.read_io_errors},
+  };
+}
+
+// It ends when all have fired: under a sanitizer a seed takes over a second.
 TEST(FullStack, EveryFaultFires) {
-  NemesisCounters nemesis;
-  transport::sim::FaultCounters network;
-  DiskFaultCounters disk_faults;
-  storage::MemoryDiskCounters disks;
-  for (std::uint64_t seed = 1; seed <= 80; ++seed) {
+  auto unseen = faults_of({});
+  for (std::uint64_t seed = 1; seed <= 80 && !unseen.empty(); ++seed) {
     const auto run = run_full_stack({.seed = seed, .profile = "wide"});
     ASSERT_TRUE(run.has_value());
-    nemesis.kills += run->nemesis.kills;
-    nemesis.machine_losses += run->nemesis.machine_losses;
-    nemesis.sync_point_kills += run->nemesis.sync_point_kills;
-    nemesis.pauses += run->nemesis.pauses;
-    nemesis.drains += run->nemesis.drains;
-    nemesis.partitions += run->nemesis.partitions;
-    nemesis.one_way_partitions += run->nemesis.one_way_partitions;
-    nemesis.resets += run->nemesis.resets;
-    nemesis.clogs += run->nemesis.clogs;
-    nemesis.slow_disks += run->nemesis.slow_disks;
-    nemesis.sync_failures += run->nemesis.sync_failures;
-    nemesis.crash_loops += run->nemesis.crash_loops;
-    network.split_sends += run->network.split_sends;
-    network.split_receives += run->network.split_receives;
-    network.short_sends += run->network.short_sends;
-    network.windows_full += run->network.windows_full;
-    network.bit_flips += run->network.bit_flips;
-    network.losses += run->network.losses;
-    disk_faults.lost += run->disk_faults.lost;
-    disk_faults.rolled_back += run->disk_faults.rolled_back;
-    disk_faults.records_rotten += run->disk_faults.records_rotten;
-    disk_faults.writes_misdirected += run->disk_faults.writes_misdirected;
-    disks += run->disks;
+    for (const auto& [fault, times] : faults_of(*run)) {
+      if (times > 0) unseen.erase(fault);
+    }
   }
-  EXPECT_GT(nemesis.kills, 0u);
-  EXPECT_GT(nemesis.machine_losses, 0u);
-  EXPECT_GT(nemesis.sync_point_kills, 0u);
-  EXPECT_GT(nemesis.pauses, 0u);
-  EXPECT_GT(nemesis.drains, 0u);
-  EXPECT_GT(nemesis.partitions, 0u);
-  EXPECT_GT(nemesis.one_way_partitions, 0u);
-  EXPECT_GT(nemesis.resets, 0u);
-  EXPECT_GT(nemesis.clogs, 0u);
-  EXPECT_GT(nemesis.slow_disks, 0u);
-  EXPECT_GT(nemesis.sync_failures, 0u);
-  EXPECT_GT(nemesis.crash_loops, 0u);
-  EXPECT_GT(disk_faults.lost, 0u);
-  EXPECT_GT(disk_faults.rolled_back, 0u);
-  EXPECT_GT(disk_faults.records_rotten, 0u);
-  EXPECT_GT(disk_faults.writes_misdirected, 0u);
-  EXPECT_GT(network.split_sends, 0u);
-  EXPECT_GT(network.split_receives, 0u);
-  EXPECT_GT(network.short_sends, 0u);
-  EXPECT_GT(network.windows_full, 0u);
-  EXPECT_GT(network.bit_flips, 0u);
-  EXPECT_GT(network.losses, 0u);
-  EXPECT_GT(disks.lost_batches, 0u);
-  EXPECT_GT(disks.commit_io_errors, 0u);
-  EXPECT_GT(disks.commits_refused_full, 0u);
-  EXPECT_GT(disks.read_io_errors, 0u);
+  for (const auto& [fault, times] : unseen) ADD_FAILURE() << fault << " never fired";
 }
 
 TEST(FullStack, ListingsMeetKeysThatReplicasDoNotAgreeOn) {

@@ -64,11 +64,14 @@ std::map<OperationIndex, Reply> some_alteration(const History& history, Random& 
   return {{chosen, reply}};
 }
 
-TEST(LincheckRandom, AgreesWithBruteForceOnSmallHistories) {
-  Random random(11);
+class LincheckSeed : public ::testing::TestWithParam<int> {};
+INSTANTIATE_TEST_SUITE_P(All, LincheckSeed, ::testing::Range(11, 15));
+
+TEST_P(LincheckSeed, AgreesWithBruteForceOnSmallHistories) {
+  Random random(static_cast<std::uint64_t>(GetParam()));
   int linearizable = 0;
   int not_linearizable = 0;
-  for (int round = 0; round < 20'000; ++round) {
+  for (int round = 0; round < 5'000; ++round) {
     Workload workload;
     workload.clients = static_cast<std::uint32_t>(random.between(2, 5));
     workload.operations = static_cast<std::uint32_t>(random.between(3, 9));
@@ -93,8 +96,8 @@ TEST(LincheckRandom, AgreesWithBruteForceOnSmallHistories) {
       ++(expected ? linearizable : not_linearizable);
     }
   }
-  EXPECT_GT(linearizable, 5000);
-  EXPECT_GT(not_linearizable, 5000);
+  EXPECT_GT(linearizable, 1250);
+  EXPECT_GT(not_linearizable, 1250);
 }
 
 TEST(LincheckRandom, TheFirstViolationIsTheShortestOffendingPrefix) {
