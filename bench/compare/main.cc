@@ -156,6 +156,7 @@ int run(const Arguments& arguments) {
 
   const std::string markdown = to_markdown(report);
   std::fputs(markdown.c_str(), stdout);
+  std::fflush(stdout);  // or what follows lands in the middle of it, where both go to one file
   const bool written = write(output / "compare.json", to_json(report)) &&
                        write(output / "compare.md", markdown) &&
                        write(output / "compare.html", to_page(report));
