@@ -12,13 +12,13 @@
 #include "base/system_message.h"
 
 namespace grey::dev {
+namespace {
 
-Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string& log_file) {
+/// With these descriptors as its standard output and error.
+Result<pid_t> start(const std::vector<std::string>& arguments, int output, int errors) {
   std::vector<char*> argv;
   for (const std::string& argument : arguments) argv.push_back(const_cast<char*>(argument.c_str()));
   argv.push_back(nullptr);
-  const int log = ::open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (log < 0) return fail(ErrorCode::file_error, log_file + ": " + system_message(errno));
   const pid_t parent = ::getpid();
   const pid_t pid = ::fork();
   if (pid == 0) {
@@ -28,17 +28,54 @@ Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string
     sigset_t none;  // what the parent waits for is not the child's to ignore
     sigemptyset(&none);
     ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
-    ::dup2(log, STDOUT_FILENO);
-    ::dup2(log, STDERR_FILENO);
+    ::dup2(output, STDOUT_FILENO);
+    ::dup2(errors, STDERR_FILENO);
     // A socket that a child had, too, would stay open when the parent closes it.
     ::close_range(STDERR_FILENO + 1, ~0u, 0);
     ::execv(argv[0], argv.data());
     ::_exit(127);
   }
-  const int error = errno;
-  ::close(log);
-  if (pid < 0) return fail(ErrorCode::file_error, "fork: " + system_message(error));
+  if (pid < 0) return fail(ErrorCode::file_error, "fork: " + system_message(errno));
   return pid;
+}
+
+Result<std::string> read_to_end(int pipe) {
+  std::string text;
+  char piece[4096];
+  while (const ssize_t bytes = TEMP_FAILURE_RETRY(::read(pipe, piece, sizeof piece))) {
+    if (bytes < 0) return fail(ErrorCode::file_error, "reading a pipe: " + system_message(errno));
+    text.append(piece, static_cast<std::size_t>(bytes));
+  }
+  return text;
+}
+
+}  // namespace
+
+Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string& log_file) {
+  const int log = ::open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  if (log < 0) return fail(ErrorCode::file_error, log_file + ": " + system_message(errno));
+  Result<pid_t> pid = start(arguments, log, log);
+  ::close(log);
+  return pid;
+}
+
+Result<std::string> output_of(const std::vector<std::string>& arguments) {
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0) {
+    return fail(ErrorCode::file_error, "pipe: " + system_message(errno));
+  }
+  const Result<pid_t> pid = start(arguments, ends[1], STDERR_FILENO);
+  ::close(ends[1]);
+  Result<std::string> text = read_to_end(ends[0]);
+  ::close(ends[0]);
+  if (!pid) return std::unexpected(pid.error());
+  int status = 0;
+  if (TEMP_FAILURE_RETRY(::waitpid(*pid, &status, 0)) < 0) {
+    return fail(ErrorCode::file_error, "waitpid: " + system_message(errno));
+  }
+  if (status == 0 || !text) return text;
+  const std::string end = arguments[0] + ": " + describe_end(status);
+  return fail(ErrorCode::file_error, text->empty() ? end : end + ", after\n" + *text);
 }
 
 std::string describe_end(int status) {

@@ -15,6 +15,7 @@
 #include <nlohmann/json.hpp>
 
 #include "apps/dev_cluster/dev_cluster.h"
+#include "apps/dev_cluster/process.h"
 #include "apps/tree_copy/progress.h"
 #include "apps/tree_copy/tree_copy.h"
 #include "base/clock.h"
@@ -116,32 +117,25 @@ void print_report(const Report& puts, const Report& gets, const Fault& fault,
   }
 }
 
-std::string read_all(std::FILE* stream) {
-  std::string text;
-  char piece[4096];
-  for (std::size_t n = 0; (n = std::fread(piece, 1, sizeof piece, stream)) > 0;) {
-    text.append(piece, n);
-  }
-  return text;
-}
-
 /// Shows what a person would type to see it, and says how long repair took since node 2 was back.
 /// False if the replicas do not become alike.
 bool show_repair(const std::vector<std::string>& endpoints, const Fault& fault) {
-  std::string command = beside("greyctl") + " --endpoints ";
-  for (const std::string& endpoint : endpoints) {
-    command += (&endpoint == &endpoints.front() ? "" : ",") + endpoint;
-  }
-  command += " repair status";
+  std::string nodes;
+  for (const std::string& endpoint : endpoints) nodes += (nodes.empty() ? "" : ",") + endpoint;
+  const auto repair_status = [&](const char* option, const char* value) {
+    auto text = dev::output_of(
+        {beside("greyctl"), "--endpoints", nodes, "repair", "status", option, value});
+    if (!text) std::fprintf(stderr, "%s\n", text.error().detail.c_str());
+    return text;
+  };
   std::printf("\n$ greyctl repair status --wait 2m\n");
   std::fflush(stdout);
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): glibc's is safe, see system(3)
-  if (std::system((command + " --wait 2m").c_str()) != 0) return false;
-  std::FILE* const answer = ::popen((command + " -o json").c_str(), "r");
-  if (answer == nullptr) return false;
-  const auto json = nlohmann::json::parse(read_all(answer), nullptr, false);
+  const auto table = repair_status("--wait", "2m");
+  if (!table) return false;
+  std::fputs(table->c_str(), stdout);
+  const auto json = nlohmann::json::parse(repair_status("-o", "json").value_or(""), nullptr, false);
   const MonotonicTime now = SystemClock().now();
-  if (::pclose(answer) != 0 || !json.is_object()) return false;
+  if (!json.is_object()) return false;
   const std::chrono::duration<double> in_sync(json.value("in_sync_s", 0.0));
   const Duration took = now - fault.restarted - std::chrono::duration_cast<Duration>(in_sync);
   std::printf("repair: node 2 had all that it missed %s after its restart; %s moved for it\n",

@@ -11,6 +11,7 @@
 #include <fstream>
 #include <thread>
 
+#include "apps/dev_cluster/process.h"
 #include "bench/compare/core/wording.h"
 #include "bench/compare/run/system_calls.h"
 #include "bench/compare/run/usage.h"
@@ -23,14 +24,8 @@ constexpr double busy_percent_max = 10;
 
 /// The first line of what it says to --version.
 std::string version_of(const std::string& program) {
-  std::FILE* pipe = ::popen(("'" + program + "' --version").c_str(), "r");
-  if (pipe == nullptr) return "unknown";
-  char line[256] = {};
-  const bool read = std::fgets(line, sizeof line, pipe) != nullptr;
-  ::pclose(pipe);
-  std::string out = read ? line : "unknown";
-  while (out.ends_with('\n')) out.pop_back();
-  return out;
+  const std::string text = dev::output_of({program, "--version"}).value_or("unknown");
+  return text.substr(0, text.find('\n'));
 }
 
 std::string processor() {
