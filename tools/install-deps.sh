@@ -21,7 +21,7 @@ declare -A groups=(
     libgtest-dev libgmock-dev libbenchmark-dev librapidcheck-dev"
   [test]="spin jq chromium tshark python3-cryptography prometheus systemd zsh valgrind"
   [docs]="doxygen"
-  [lint]="clang-19 clang-format-19 clang-tidy-19"
+  [lint]="clang-19 clang-format-19 clang-tidy-22"
   [fuzz]="clang-19 libclang-rt-19-dev llvm-19"
   [compare]="etcd-server redis-server libgrpc++-dev libprotobuf-dev protobuf-compiler-grpc
     linux-perf procps"

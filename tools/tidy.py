@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-"""clang-tidy-19 with the checks of .clang-tidy. It takes seconds per file, so it runs on a choice:
+"""clang-tidy-22 with the checks of .clang-tidy. It takes seconds per file, so it runs on a choice:
 
   changed   files that differ from the merge base with main, or are not committed (the default)
   product   all libraries and programs, without tests and benchmarks; what CI runs
   all       everything, and with the path-sensitive clang-analyzer checks, which take three times
             as long as all others together
 
-Headers are checked through the files that include them.
+Headers are checked through the files that include them. It is newer than the compiler because before
+version 22 every check also walked through all of the system's headers.
 
-Most of a file's time goes into the standard library's headers, so the product's files of a folder
+Most of a file's time goes into parsing those, so the product's files of a folder
 are looked at as one. Only if that does not compile, as with two private names that are the same, each
 is looked at by itself.
 """
@@ -87,7 +88,7 @@ def join(files):
 
 def findings(path, commands, checks):
     """What clang-tidy has to say of a file; empty if all is well."""
-    done = subprocess.run(["clang-tidy-19", "-p", commands, "--quiet", f"--checks={checks}", path],
+    done = subprocess.run(["clang-tidy-22", "-p", commands, "--quiet", f"--checks={checks}", path],
                           capture_output=True, text=True, check=False)
     if done.returncode == 0:
         return ""

@@ -12,8 +12,7 @@ from unittest import mock
 
 import tidy
 
-HEADER = "namespace std { template <class T, class E> struct expected {}; }\n" \
-         "std::expected<int, int> write();\n"
+HEADER = "#include <expected>\nstd::expected<int, int> write();\n"
 INCLUDE = '#include "store/disk/write.h"\n'
 
 
@@ -31,7 +30,8 @@ def look_at(first, second, header=""):
             (root / name).write_text(INCLUDE + text)
         (build / "compile_commands.json").write_text(json.dumps([
             {"directory": str(build), "file": str(root / name),
-             "command": f"clang++ -I{root} -c {root / name}"} for name in files]))
+             "command": f"/usr/bin/clang++-19 -std=c++23 -I{root} -c {root / name}"}
+            for name in files]))
         said = io.StringIO()
         with mock.patch.multiple(tidy, ROOT=root, BUILD=build), contextlib.chdir(root), \
                 contextlib.redirect_stdout(said):
@@ -47,6 +47,12 @@ class TidyTest(unittest.TestCase):
         self.assertFalse(is_clean)
         self.assertRegex(said, r"second\.cc:2:.*bugprone-unused-return-value")
         self.assertNotIn("file by file", said)
+
+    def test_a_misuse_of_the_standard_library_is_told_although_its_headers_are_skipped(self):
+        is_clean, said = look_at("", "#include <string>\n"
+                                 "auto b(std::string s) { auto t = std::move(s); return s + t; }")
+        self.assertFalse(is_clean)
+        self.assertRegex(said, r"second\.cc:3:.*bugprone-use-after-move")
 
     def test_headers_of_nested_modules_are_looked_at(self):
         is_clean, said = look_at("", "", header="inline int* none() { return 0; }")

@@ -40,8 +40,9 @@ Examples:
 Exit status: 0 linearizable, 1 not linearizable, 2 wrong use or unreadable input,
 3 undecided within the limits (raise them, or give every write its own value).)";
 
-const std::map<std::string, Format> formats = {
-    {"json", Format::json}, {"jepsen", Format::jepsen}, {"edn-kv", Format::edn_kv}};
+std::map<std::string, Format> formats() {
+  return {{"json", Format::json}, {"jepsen", Format::jepsen}, {"edn-kv", Format::edn_kv}};
+}
 
 struct Arguments {
   std::string file;
@@ -118,14 +119,14 @@ int run(const Arguments& arguments) {
   if (arguments.format.empty() && !guessed) {
     return complain(name + ":1: no history in a known format (say which with --format)");
   }
-  const Format format = arguments.format.empty() ? *guessed : formats.at(arguments.format);
+  const Format format = arguments.format.empty() ? *guessed : formats().at(arguments.format);
   const auto history = read_history(*text, format, name);
   if (!history) return complain(history.error().detail);
   if (history->operations().empty()) return complain(name + ":1: there is no operation in it");
 
   const CheckResult result = check_within(arguments, *history);
   Report report{*history, result, name, {}};
-  for (const auto& [format_name, of] : formats) {
+  for (const auto& [format_name, of] : formats()) {
     if (of == format) report.format = format_name;
   }
   if (arguments.json) {

@@ -22,10 +22,9 @@ CopyJob::CopyJob(const Context& context, const char* command, const CopyArgument
 
 ExitCode CopyJob::finish(const Context& context, bool data_on_stdout) {
   if (bar_) bar_->finish();
-  std::string text = print_copy(report_, context.format());
-  return context.print(
-      data_on_stdout ? Printed{.out = {}, .err = std::move(text)} : Printed{.out = std::move(text)},
-      exit_code_of(report_));
+  Printed printed;
+  (data_on_stdout ? printed.err : printed.out) = print_copy(report_, context.format());
+  return context.print(printed, exit_code_of(report_));
 }
 
 ExitCode CopyJob::fail(const Context& context, const Problem& problem) {
