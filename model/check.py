@@ -45,13 +45,14 @@ def run(command, folder):
 def optimisation(check):
     """The verifier is a large C file: what is soon found is not worth a thorough compilation."""
     if check.size == "large":
-        return "-O2"
-    return "-O1" if check.expected == "holds" else "-O0"
+        return ["-O2"]
+    # Looking for dead stores in its one huge function can take longer than the search itself.
+    return ["-O1", "-fno-dse"] if check.expected == "holds" else ["-O0"]
 
 
 def build(check, folder, options):
     for command in (["spin", "-a", *check.defines(), str(FOLDER / f"{check.model}.pml")],
-                    ["gcc", optimisation(check), *SAFETY, *options, "-o", "pan", "pan.c"]):
+                    ["gcc", *optimisation(check), *SAFETY, *options, "-o", "pan", "pan.c"]):
         status, output = run(command, folder)
         if status != 0 or not (pathlib.Path(folder) / "pan.c").exists():
             sys.exit(f"{check.name}: {' '.join(command)}\n{output}")
