@@ -18,3 +18,9 @@ pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 find_library(ISAL_LIBRARY isal REQUIRED)
 find_path(RAPIDCHECK_INCLUDE rapidcheck.h REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
+
+# For programs that spend much of their time in malloc. Sanitizers bring their own.
+add_library(fast_allocator INTERFACE)
+if(NOT GREY_SANITIZE)
+  target_link_libraries(fast_allocator INTERFACE jemalloc)
+endif()

@@ -1,5 +1,5 @@
 grey_program(grey-sim SOURCES main.cc totals.cc DEPS base progress_line sim
-  sim_full_stack lincheck_formats LIBS CLI11::CLI11 nlohmann_json::nlohmann_json)
+  sim_full_stack lincheck_formats LIBS CLI11::CLI11 nlohmann_json::nlohmann_json fast_allocator)
 
 # Runs that once found a fault and are not among the first seeds, which the simulators' own tests run.
 # A later change may have given the seed another story; then it costs a second and says nothing.
