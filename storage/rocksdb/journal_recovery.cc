@@ -63,6 +63,15 @@ std::optional<KeptListHead> read_list_head(rocksdb::FileSystem& files, const std
   return status.ok() ? kept_list_head_in(head) : std::nullopt;
 }
 
+/// In one read: RocksDB's ReadFileToString() takes 8 KiB at a time, into a string that grows.
+IOStatus read_whole(rocksdb::FileSystem& files, const std::string& path, Bytes& into) {
+  std::uint64_t bytes = 0;
+  std::unique_ptr<rocksdb::FSRandomAccessFile> file;
+  IOStatus status = files.GetFileSize(path, IOOptions(), &bytes, nullptr);
+  if (status.ok()) status = files.NewRandomAccessFile(path, {}, &file, nullptr);
+  return status.ok() ? read_part(*file, 0, bytes, into) : status;
+}
+
 }  // namespace
 
 /// A file that is there when the journal is opened.
@@ -75,7 +84,7 @@ struct Journal::Found {
 
 Status Journal::read_groups(Found& found, Bytes& content) const {
   const std::string path = journal_path(options_.directory, found.file.number);
-  const auto status = rocksdb::ReadFileToString(options_.files.get(), path, &content);
+  const IOStatus status = read_whole(*options_.files, path, content);
   if (!status.ok()) return std::unexpected(to_error(status, "reading " + path));
   found.scan = scan_journal_file(content);
   found.was_read = true;
