@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/endian.h"
 #include "base/random.h"
 #include "tests/transport/lab.h"
 #include "tests/transport/recorder.h"
@@ -96,8 +97,10 @@ class Scene {
 
 inline Bytes noise(std::size_t size, std::uint64_t seed) {
   Random random(seed);
-  Bytes out(size, '\0');
-  for (char& c : out) c = static_cast<char>(random.next() >> 32);
+  constexpr std::size_t word_bytes = sizeof(std::uint64_t);
+  Bytes out(size + word_bytes, '\0');
+  for (std::size_t at = 0; at < size; at += word_bytes) store_be(&out[at], random.next());
+  out.resize(size);
   return out;
 }
 
