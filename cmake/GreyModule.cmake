@@ -43,7 +43,8 @@ set(GREY_BUSY_TEST PROCESSORS 2)
 #
 # THREADS: several threads run in it. PROCESSES: it starts Grey's programs. Those tests have the
 # label "threads" or "processes", and the target threads_tests or processes_tests builds all of
-# them: there is nothing in the others for ThreadSanitizer, or for another transport.
+# them: there is nothing in the others for ThreadSanitizer. Only Grey's programs read GREY_TRANSPORT;
+# a test that makes its own event loops has a case for each transport that matters to it.
 add_custom_target(threads_tests)
 add_custom_target(processes_tests)
 function(grey_test target)

@@ -1,7 +1,7 @@
 // The process that the crash test kills: commits numbered batches with sync for as long as it lives
 // and writes each number to standard output once its commit is acknowledged.
 //
-// Usage: storage_crash_child <database> <first number> <commits under way>
+// Usage: storage_crash_child <database> <first number> <commits under way> <transport>
 //
 // Both write the journal by turns: the event loop, and each 256 KiB or so the engine's thread.
 #include <unistd.h>
@@ -18,8 +18,10 @@ using namespace grey;
 using namespace grey::storage;
 
 int main(int argc, char** argv) {
-  if (argc != 4) return 2;
-  auto loops = transport::LoopGroup::make(transport::TransportKind::automatic, 1);
+  if (argc != 5) return 2;
+  const auto kind = transport::parse_transport_kind(argv[4]);
+  if (!kind) return 2;
+  auto loops = transport::LoopGroup::make(*kind, 1);
   if (!loops) return 1;
   // Small, so that kills also fall into flushes and compactions.
   RocksDbOptions options;

@@ -24,7 +24,8 @@ struct Child {
   int acknowledgements = -1;  // the reading end of a pipe
 };
 
-Child start(const std::string& database, std::uint32_t first, int under_way) {
+Child start(const std::string& database, std::uint32_t first, int under_way,
+            const std::string& transport) {
   int ends[2];
   EXPECT_EQ(::pipe2(ends, O_CLOEXEC), 0);
   const std::string number = std::to_string(first);
@@ -33,7 +34,7 @@ Child start(const std::string& database, std::uint32_t first, int under_way) {
   if (process == 0) {
     ::dup2(ends[1], STDOUT_FILENO);
     ::execl(GREY_CRASH_CHILD, GREY_CRASH_CHILD, database.c_str(), number.c_str(), commits.c_str(),
-            nullptr);
+            transport.c_str(), nullptr);
     ::_exit(127);
   }
   ::close(ends[1]);
@@ -88,7 +89,13 @@ constexpr int rounds = 12;
 constexpr int rounds = 40;
 #endif
 
-TEST(Crash, SigkillLosesNothingAcknowledgedAndTearsNoBatch) {
+/// Of the child's event loop. `auto` is io_uring wherever
+/// the kernel allows it.
+class Crash : public ::testing::TestWithParam<std::string> {};
+INSTANTIATE_TEST_SUITE_P(Transport, Crash, ::testing::Values("auto", "asio"),
+                         [](const auto& instance) { return instance.param; });
+
+TEST_P(Crash, SigkillLosesNothingAcknowledgedAndTearsNoBatch) {
   Random random(20);
   TemporaryDirectory directory;
   const std::string database = directory / "db";
@@ -97,7 +104,7 @@ TEST(Crash, SigkillLosesNothingAcknowledgedAndTearsNoBatch) {
   std::uint32_t next = 1;
   std::size_t survivors_unacknowledged = 0;
   for (int round = 0; round < rounds; ++round) {
-    const Child child = start(database, next, round % 2 == 0 ? 20 : 2);
+    const Child child = start(database, next, round % 2 == 0 ? 20 : 2, GetParam());
     read_acknowledged(child.acknowledgements, random.between(1, 400), acknowledged);
     nap(random.below(3000));
     ASSERT_EQ(::kill(child.process, SIGKILL), 0);
