@@ -212,9 +212,8 @@ void add_long_rows(std::vector<RowPlan>& rows) {
                   {"grey", "grey-10m-keys"},
                   {{per_second, "grey-10m-keys", "grey", at_least, 0.8}},
                   true});
-  // Of shorter ones all merges would be in the pauses. Two turns of a minute are so long a pause
-  // for the other system that its busy ranges calm down, and are counted anew at its neighbour's
-  // cost.
+  // Of shorter ones all merges would be in the pauses. With turns of a minute the system that
+  // ought to rest was seen at work again, at its neighbour's cost.
   constexpr int long_turns = 15;
   rows.back().time_factor = long_turns;
   rows.push_back({"keys-limit",

@@ -17,7 +17,9 @@ ordered_json json_of(const Contestant& contestant) {
   ordered_json out = {{"id", contestant.id}, {"name", contestant.name}};
   for (const Column& column : columns) {
     const Spread spread = spread_of(contestant, column.measure);
-    if (spread.rounds > 0) out[column.measure] = json_of(spread);
+    if (spread.rounds == 0) continue;
+    ordered_json& told = out[column.measure] = json_of(spread);
+    if (column.average == Average::mean) told["mean"] = mean_of(contestant, column.measure);
   }
   out["rounds"] = ordered_json::array();
   for (const Sample& sample : contestant.rounds) out["rounds"].push_back(sample.measures);

@@ -49,10 +49,7 @@ std::string systems_of(const Report& report, std::span<const Column> shown, cons
     for (const Contestant& contestant : row.contestants) {
       if (!is_told(contestant, shown, required)) continue;
       std::vector<std::string> cells = {first ? row.title : "", contestant.name};
-      for (const Column& column : shown) {
-        const Spread spread = spread_of(contestant, column.measure);
-        cells.push_back(spread.rounds == 0 ? "" : figure(spread.median));
-      }
+      for (const Column& column : shown) cells.push_back(cell(contestant, column));
       lines += line(cells);
       first = false;
     }

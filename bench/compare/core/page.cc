@@ -112,7 +112,7 @@ std::string table_of_systems(const Row& row, std::span<const Column> shown, cons
     lines.push_back({contestant.name});
     for (const Column& column : shown) {
       if (has(row, column.measure)) {
-        lines.back().push_back(figure(spread_of(contestant, column.measure)));
+        lines.back().push_back(cell_with_spread(contestant, column));
       }
     }
   }
@@ -151,7 +151,8 @@ std::string to_page(const Report& report) {
   }
   std::string out = html::page_head("Grey beside its peers");
   out += "<h1>Grey beside its peers</h1>\n<p class=\"soft\">" + escape_html(report.started) +
-         ". Medians of the rounds, with the least and the most; ratios are taken within a round."
+         ". Medians of the rounds (means where a column says so), with the least and the most; "
+         "ratios are taken within a round."
          "</p>\n<div class=\"tiles\">\n" +
          html::tile(std::to_string(met), "targets met") +
          html::tile(std::to_string(measured - met), "missed", measured > met) + "</div>\n";

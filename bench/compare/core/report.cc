@@ -42,6 +42,18 @@ Spread spread_of(const Contestant& contestant, const std::string& measure) {
   return spread_of(std::move(values));
 }
 
+double mean_of(const Contestant& contestant, const std::string& measure) {
+  double cost = 0, operations = 0;
+  for (const Sample& sample : contestant.rounds) {
+    const auto each = sample.measures.find(measure);
+    const auto rate = sample.measures.find(measure::per_second);
+    if (each == sample.measures.end() || rate == sample.measures.end()) continue;
+    cost += each->second * rate->second;
+    operations += rate->second;
+  }
+  return operations > 0 ? cost / operations : 0;
+}
+
 static bool was_hindered(const Sample& turn) {
   const auto taken = turn.measures.find(measure::others_percent);
   return taken != turn.measures.end() && taken->second > harmless_percent;

@@ -86,6 +86,9 @@ struct Row {
 inline constexpr double harmless_percent = 10;
 
 Spread spread_of(const Contestant& contestant, const std::string& measure);
+/// Of a cost for each operation, over the operations of all rounds (which are equally long); 0 if
+/// there were none.
+double mean_of(const Contestant& contestant, const std::string& measure);
 /// What a target is held against. Rounds that one of the two missed do not count.
 Spread found(const Row& row, const Target& target);
 /// Whether such a figure is within the bound.

@@ -57,6 +57,20 @@ TEST(Ratios, AreTakenWithinARound) {
   EXPECT_EQ(found(row, row.targets[3]), (Spread{500, 400, 900, 3}));
 }
 
+// As with ten million keys, where one turn of five set off a large compaction.
+TEST(Afterwards, WorkOfOneRoundIsSpreadOverTheOperationsOfAll) {
+  Contestant grey = contestant("grey", {200, 200, 100, 200, 300});
+  for (Sample& round : grey.rounds) round.measures[measure::afterwards_cpu_us] = 0;
+  grey.rounds[2].measures[measure::afterwards_cpu_us] = 340;
+  grey.rounds.emplace_back();  // one that failed
+  Report report;
+  report.rows.push_back({.id = "keys", .title = "", .contestants = {grey}});
+  EXPECT_TRUE(to_markdown(report).contains("| 34.0 |"));
+  EXPECT_TRUE(to_page(report).contains("34.0 ("));
+  const auto json = nlohmann::json::parse(to_json(report));
+  EXPECT_EQ(json["rows"][0]["systems"][0]["afterwards_cpu_us"]["mean"], 34);
+}
+
 TEST(Verdict, SaysWhetherRoundsDisagree) {
   const Row row = two_systems();  // 4 in the median, from 3 to 5
   const auto verdict_for = [&](double value) {

@@ -62,11 +62,23 @@ std::string bound(double value) {
   return out;
 }
 
-std::string figure(const Spread& spread) {
+static std::string with_spread(const std::string& average, const Spread& spread) {
   if (spread.rounds == 0) return "–";
-  const std::string median = figure(spread.median);
-  if (spread.rounds == 1) return median;
-  return median + " (" + figure(spread.least) + "–" + figure(spread.most) + ")";
+  if (spread.rounds == 1) return average;
+  return average + " (" + figure(spread.least) + "–" + figure(spread.most) + ")";
+}
+
+std::string figure(const Spread& spread) { return with_spread(figure(spread.median), spread); }
+
+std::string cell(const Contestant& contestant, const Column& column) {
+  const Spread spread = spread_of(contestant, column.measure);
+  if (spread.rounds == 0) return "";
+  const bool is_mean = column.average == Average::mean;
+  return figure(is_mean ? mean_of(contestant, column.measure) : spread.median);
+}
+
+std::string cell_with_spread(const Contestant& contestant, const Column& column) {
+  return with_spread(cell(contestant, column), spread_of(contestant, column.measure));
 }
 
 std::string in_words(const Row& row, const Target& target) {

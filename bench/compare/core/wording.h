@@ -21,24 +21,34 @@ std::string in_words(const Pauses& pauses);
 /// "met", "missed", "flattered by disturbed rounds", "rounds are missing" or "not measured".
 std::string verdict(const Row& row, const Target& target);
 
+/// How the rounds become one figure. A median would hide work that falls into few of them.
+enum class Average { median, mean };
+
 struct Column {
   const char* measure;
   const char* title;
+  Average average = Average::median;
 };
+/// The system's figure in that column; empty if it was not measured.
+std::string cell(const Contestant& contestant, const Column& column);
+/// The same with the least and the most of its rounds; "–" if it was not measured.
+std::string cell_with_spread(const Contestant& contestant, const Column& column);
+
 /// What is told of every system, in order.
-inline constexpr Column columns[] = {{measure::per_second, "a second"},
-                                     {measure::p50_us, "p50 µs"},
-                                     {measure::p99_us, "p99 µs"},
-                                     {measure::p999_us, "p99.9 µs"},
-                                     {measure::servers_cpu_us, "CPU µs, servers"},
-                                     {measure::afterwards_cpu_us, "CPU µs, afterwards"},
-                                     {measure::generator_cpu_us, "CPU µs, generator"},
-                                     {measure::system_calls, "system calls"},
-                                     {measure::resident_mib, "memory MiB"},
-                                     {measure::idle_percent, "idle %"},
-                                     {measure::stolen_percent, "stolen %"},
-                                     {measure::others_percent, "others %"},
-                                     {measure::core_to_core_ns, "core to core ns"}};
+inline constexpr Column columns[] = {
+    {measure::per_second, "a second"},
+    {measure::p50_us, "p50 µs"},
+    {measure::p99_us, "p99 µs"},
+    {measure::p999_us, "p99.9 µs"},
+    {measure::servers_cpu_us, "CPU µs, servers"},
+    {measure::afterwards_cpu_us, "mean CPU µs, afterwards", Average::mean},
+    {measure::generator_cpu_us, "CPU µs, generator"},
+    {measure::system_calls, "system calls"},
+    {measure::resident_mib, "memory MiB"},
+    {measure::idle_percent, "idle %"},
+    {measure::stolen_percent, "stolen %"},
+    {measure::others_percent, "others %"},
+    {measure::core_to_core_ns, "core to core ns"}};
 
 /// And of where Grey's own time goes.
 inline constexpr Column stage_columns[] = {{measure::p50_us, "at the client, p50 µs"},
