@@ -93,6 +93,19 @@ function(grey_use_pch target)
   target_precompile_headers(${target} REUSE_FROM grey_pch)
 endfunction()
 
+# Clang's has the checkout's path in it, as has the -include that CMake would add, and no checkout
+# could use what another has compiled. So ccache hashes the header's expanded text in its place
+# (CCACHE_PCH_EXTSUM). Less would not do: it learns in no other way that a header inside has changed.
+if(GREY_CCACHE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
+  set(pch_text ${CMAKE_BINARY_DIR}/CMakeFiles/grey_pch.dir/cmake_pch.hxx.pch.sum)
+  add_custom_command(OUTPUT ${pch_text} DEPFILE ${pch_text}.d
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++${CMAKE_CXX_STANDARD} -x c++-header -w -E -P -dD
+      -MD -MT ${pch_text} -MF ${pch_text}.d -o ${pch_text} ${CMAKE_SOURCE_DIR}/cmake/pch.h)
+  add_custom_target(grey_pch_text DEPENDS ${pch_text})
+  add_dependencies(grey_pch grey_pch_text)
+endif()
+
 # Another for tests: GoogleTest's headers are a third of what compiling one takes.
 add_library(grey_test_pch STATIC ${CMAKE_SOURCE_DIR}/cmake/pch.cc)
 target_link_libraries(grey_test_pch PUBLIC grey_options GTest::gtest GTest::gmock)

@@ -13,7 +13,7 @@ if(GREY_CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER
       ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-      ${GREY_CCACHE})
+      CCACHE_PCH_EXTSUM=1 ${GREY_CCACHE})
 endif()
 
 add_library(grey_options INTERFACE)
