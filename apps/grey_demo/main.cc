@@ -1,6 +1,5 @@
 // grey-demo: three real nodes on this machine, a directory tree imported through the client
 // library, one node killed on the way and restarted later, everything read back and compared.
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>

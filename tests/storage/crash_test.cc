@@ -89,8 +89,7 @@ constexpr int rounds = 12;
 constexpr int rounds = 40;
 #endif
 
-/// Of the child's event loop. `auto` is io_uring wherever
-/// the kernel allows it.
+/// Of the child's event loop. `auto` is io_uring wherever the kernel allows it.
 class Crash : public ::testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(Transport, Crash, ::testing::Values("auto", "asio"),
                          [](const auto& instance) { return instance.param; });
