@@ -59,7 +59,7 @@ Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string
   return pid;
 }
 
-Result<std::string> output_of(const std::vector<std::string>& arguments) {
+Result<Ended> run_to_end(const std::vector<std::string>& arguments) {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) {
     return fail(ErrorCode::file_error, "pipe: " + system_message(errno));
@@ -73,9 +73,17 @@ Result<std::string> output_of(const std::vector<std::string>& arguments) {
   if (TEMP_FAILURE_RETRY(::waitpid(*pid, &status, 0)) < 0) {
     return fail(ErrorCode::file_error, "waitpid: " + system_message(errno));
   }
-  if (status == 0 || !text) return text;
+  if (!text) return std::unexpected(std::move(text.error()));
+  return Ended{status, std::move(*text)};
+}
+
+Result<std::string> output_of(const std::vector<std::string>& arguments) {
+  Result<Ended> ended = run_to_end(arguments);
+  if (!ended) return std::unexpected(std::move(ended.error()));
+  auto& [status, text] = *ended;
+  if (status == 0) return std::move(text);
   const std::string end = arguments[0] + ": " + describe_end(status);
-  return fail(ErrorCode::file_error, text->empty() ? end : end + ", after\n" + *text);
+  return fail(ErrorCode::file_error, text.empty() ? end : end + ", after\n" + text);
 }
 
 std::string describe_end(int status) {

@@ -15,9 +15,17 @@ namespace grey::dev {
 /// kernel kills it when the calling *thread* ends. Fails with file_error.
 Result<pid_t> spawn(const std::vector<std::string>& arguments, const std::string& log_file);
 
-/// Runs a program to its end, started in the same way and without a shell, and returns its standard
-/// output; its standard error is the caller's. Unless its exit status is 0 it fails with
-/// file_error, which says how it ended and what it had written.
+struct Ended {
+  int status = 0;  ///< of waitpid()
+  std::string output;
+};
+
+/// Runs a program to its end, started in the same way and without a shell. Its standard output is
+/// collected; its standard error is the caller's. One that cannot be run has exit status 127.
+Result<Ended> run_to_end(const std::vector<std::string>& arguments);
+
+/// The same, but unless the exit status is 0 it fails with file_error, which says how the program
+/// ended and what it had written.
 Result<std::string> output_of(const std::vector<std::string>& arguments);
 
 /// What a wait status says: "killed by signal 9 (Killed)", "exit status 1".

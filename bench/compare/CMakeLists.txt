@@ -38,10 +38,10 @@ grey_program(compare_bare_server
 grey_program(compare_rocksdb_server
   SOURCES servers/rocksdb_server_main.cc servers/bare_server.cc servers/formats_leader.cc
           servers/group_log.cc servers/quorum.cc servers/skeleton.cc ../bare_ring.cc
-  DEPS base protocol storage storage_rocksdb cluster_register LIBS PkgConfig::URING)
+  DEPS base protocol storage storage_rocksdb cluster_register LIBS PkgConfig::URING node_allocator)
 grey_program(compare_grey_server SOURCES servers/grey_server_main.cc
   DEPS base protocol rpc transport transport_select storage_memory cluster_ring cluster_node
-  LIBS spdlog::spdlog)
+  LIBS spdlog::spdlog node_allocator)
 grey_program(compare_grpc_server SOURCES servers/grpc_server.cc LIBS compare_messages)
 
 grey_program(grey-compare-client
@@ -53,7 +53,7 @@ grey_program(grey-compare
           load/session_load.cc load/stream_load.cc
           peers/call_load.cc peers/etcd.cc peers/grey_calls.cc peers/grey_cluster.cc
           peers/grey_library.cc peers/grey_server.cc peers/grpc_echo.cc peers/grpc_load.cc
-          peers/limits.cc peers/node_times.cc peers/processes.cc peers/program_output.cc
+          peers/limits.cc peers/node_times.cc peers/processes.cc
           peers/redis.cc peers/transport_load.cc ../bare_ring.cc
   DEPS base breaker cluster_ring compare_core compare_run dev_cluster protocol rpc transport
        transport_select
@@ -64,10 +64,3 @@ add_dependencies(grey-compare greyd compare_bare_server compare_grey_server comp
 # Only when asked for by name: `make build` goes on without them.
 set_target_properties(grey-compare compare_bare_server compare_grey_server compare_grpc_server
   compare_rocksdb_server compare_messages grey-compare-client PROPERTIES EXCLUDE_FROM_ALL ON)
-
-if(NOT GREY_SANITIZE)  # as greyd
-  foreach(server compare_grey_server compare_rocksdb_server)
-    target_sources(${server} PRIVATE ${CMAKE_SOURCE_DIR}/apps/greyd/allocator.cc)
-    target_link_libraries(${server} PRIVATE jemalloc)
-  endforeach()
-endif()

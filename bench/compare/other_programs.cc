@@ -1,6 +1,6 @@
 #include "bench/compare/other_programs.h"
 
-#include "bench/compare/peers/program_output.h"
+#include "bench/compare/run/program_output.h"
 
 namespace grey::compare {
 
@@ -30,16 +30,16 @@ Row run_lanes(const std::string& folder, const RunOptions& options) {
           .limits = {{measure::p999_us, "spinning", "idle", Bound::at_most, 3}}};
   for (int round = 0; round < options.rounds; ++round) {
     options.progress("control: round " + std::to_string(round + 1));
-    const json found = output_of(shell_word(folder) + "/lanes_bench --json --rounds 1 --seconds " +
-                                 seconds_of(options));
-    if (!found.is_object()) {
-      row.problems.emplace_back("lanes_bench told nothing");
+    const Result<json> found = figures_of(
+        {folder + "/lanes_bench", "--json", "--rounds", "1", "--seconds", seconds_of(options)});
+    if (!found) {
+      row.problems.push_back(found.error().message());
       for (Contestant& contestant : row.contestants) contestant.rounds.emplace_back();
       break;
     }
-    row.contestants[0].rounds.push_back(latencies_of(found.at("bulk_lane_full")));
-    row.contestants[1].rounds.push_back(latencies_of(found.at("idle")));
-    row.contestants[2].rounds.push_back(latencies_of(found.at("processors_busy")));
+    row.contestants[0].rounds.push_back(latencies_of(found->at("bulk_lane_full")));
+    row.contestants[1].rounds.push_back(latencies_of(found->at("idle")));
+    row.contestants[2].rounds.push_back(latencies_of(found->at("processors_busy")));
   }
   return row;
 }
@@ -52,14 +52,14 @@ Row run_overload(const std::string& folder, const RunOptions& options) {
           .targets = {{measure::share_of_peak, "grey", "", Bound::at_least, 0.85},
                       {measure::p99_us, "grey", "", Bound::at_most, deadline_us}}};
   options.progress("overload: overload_bench");
-  const json found = output_of(shell_word(folder) + "/overload_bench --json --rounds " +
-                               std::to_string(options.rounds) + " --seconds " +
-                               seconds_of(options) + " 2>/dev/null");
-  if (!found.is_object()) {
-    row.problems.emplace_back("overload_bench told nothing");
+  const Result<json> found =
+      figures_of({folder + "/overload_bench", "--json", "--rounds", std::to_string(options.rounds),
+                  "--seconds", seconds_of(options)});
+  if (!found) {
+    row.problems.push_back(found.error().message());
     return row;
   }
-  for (const json& round : found.at("each")) {
+  for (const json& round : found->at("each")) {
     row.contestants[0].rounds.push_back(
         {.measures = {{measure::share_of_peak, round.at("goodput_share")},
                       {measure::p99_us, round.at("p99_ms").get<double>() * 1000}}});

@@ -1,1 +1,2 @@
-grey_module(compare_run DEPS base compare_core load_core TEST_LIBS PkgConfig::LZ4 TEST_THREADS)
+grey_module(compare_run DEPS base compare_core dev_cluster load_core
+  TEST_LIBS PkgConfig::LZ4 TEST_THREADS)
