@@ -13,6 +13,7 @@
 
 #include "apps/dev_cluster/process.h"
 #include "bench/compare/core/wording.h"
+#include "bench/compare/run/own_network.h"
 #include "bench/compare/run/system_calls.h"
 #include "bench/compare/run/usage.h"
 
@@ -89,6 +90,7 @@ Pairs describe_environment(const std::string& directory, const Programs& program
           {"processors", processor()},
           {"memory", memory()},
           {"file system", name_of(file_system_of(directory))},
+          {"TCP congestion control", congestion_control()},
           {"etcd", version_of(programs.etcd)},
           {"Redis", version_of(programs.redis)},
           {"gRPC", grpc::Version()}};
@@ -100,6 +102,11 @@ std::vector<std::string> warnings_about(const std::string& directory) {
     out.emplace_back(
         "The data are in memory (tmpfs): syncing costs nothing, so figures of durable "
         "writes mean nothing.");
+  }
+  if (paces(congestion_control())) {
+    out.emplace_back(
+        "TCP is paced (BBR), the bare send most of all: bulk's ratio flatters Grey. Run this as "
+        "root, or set net.ipv4.tcp_congestion_control to cubic.");
   }
   if (const double busy = busy_percent_now(); busy > busy_percent_max) {
     out.push_back("Other work took " + figure(busy) +

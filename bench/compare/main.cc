@@ -19,6 +19,7 @@
 #include "bench/compare/environment.h"
 #include "bench/compare/other_programs.h"
 #include "bench/compare/rows.h"
+#include "bench/compare/run/own_network.h"
 #include "bench/compare/run/processor_watch.h"
 #include "bench/compare/run/runner.h"
 #include "bench/compare/systems.h"
@@ -41,6 +42,7 @@ struct Arguments {
   double seconds = 1;
   bool is_duet = false;
   bool with_long = false;
+  bool in_host_network = false;
   bool strict = false;
 };
 
@@ -111,6 +113,11 @@ Programs programs_in(const fs::path& build) {
 }
 
 int run(const Arguments& arguments) {
+  if (!arguments.in_host_network && paces(congestion_control())) {
+    if (const Status entered = enter_own_network(); !entered) {
+      std::fprintf(stderr, "grey-compare: stays with BBR: %s\n", entered.error().detail.c_str());
+    }
+  }
   const fs::path program = fs::read_symlink("/proc/self/exe");
   const fs::path build = program.parent_path().parent_path().parent_path();
   const fs::path output = fs::absolute(arguments.output);
@@ -224,6 +231,8 @@ int main(int argc, char** argv) {
       ->check(CLI::Range(1000, 1'000'000'000))
       ->capture_default_str();
   app.add_flag("--long", arguments.with_long, "the rows that are marked so, too");
+  app.add_flag("--host-network", arguments.in_host_network,
+               "stay in the machine's network although it has BBR, which holds up large messages");
   app.add_flag("--strict", arguments.strict, "exit status 10 if a target is missed");
   app.footer(grey::compare::footer());
   CLI11_PARSE(app, argc, argv);
