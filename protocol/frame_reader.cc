@@ -1,6 +1,7 @@
 #include "protocol/frame_reader.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace grey::protocol {
 namespace {
@@ -18,11 +19,10 @@ ErrorCode check_whole(ByteView candidate, ByteView& frame) {
 }
 }  // namespace
 
-void FrameReader::drop_used() {
-  if (!kept_is_used_) return;
-  kept_is_used_ = false;
-  kept_.clear();
-  if (kept_.capacity() > idle_capacity_max) Bytes().swap(kept_);
+// Where large frames follow one another each spans two inputs, and takes over the memory of the
+// last one: to grow anew would copy its first part twice.
+void FrameReader::trim_for(std::size_t frame_bytes) {
+  if (kept_.capacity() > std::max(idle_capacity_max, 2 * frame_bytes)) Bytes().swap(kept_);
 }
 
 void FrameReader::keep(ByteView bytes, MonotonicTime now) {
@@ -33,7 +33,7 @@ void FrameReader::keep(ByteView bytes, MonotonicTime now) {
 ErrorCode FrameReader::next(ByteView& input, const FrameRules& rules, MonotonicTime now,
                             ByteView& frame) {
   frame = {};
-  drop_used();
+  if (std::exchange(kept_is_used_, false)) kept_.clear();
   // The header first: nothing else is looked at before it is whole and valid.
   if (!kept_.empty() && kept_.size() < header_bytes) {
     const std::size_t n = std::min(header_bytes - kept_.size(), input.size());
@@ -45,6 +45,7 @@ ErrorCode FrameReader::next(ByteView& input, const FrameRules& rules, MonotonicT
   if (have.size() < header_bytes) {
     if (!magic_possible(have)) return ErrorCode::bad_magic;
     if (!from_kept) {
+      trim_for(0);
       keep(input, now);
       input = {};
     }
@@ -57,6 +58,7 @@ ErrorCode FrameReader::next(ByteView& input, const FrameRules& rules, MonotonicT
     input.remove_prefix(whole);
     return check_whole(candidate, frame);
   }
+  if (!from_kept) trim_for(whole);
   const std::size_t n = std::min(whole - kept_.size(), input.size());
   keep(input.substr(0, n), now);
   input.remove_prefix(n);

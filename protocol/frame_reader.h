@@ -22,10 +22,12 @@ class FrameReader {
   bool is_partial() const noexcept { return !kept_is_used_ && !kept_.empty(); }
   /// When the partial frame's first bytes arrived.
   MonotonicTime partial_since() const noexcept { return partial_since_; }
+  /// What it holds of the heap: after all input, 16 KiB or twice the partial frame at most.
+  std::size_t memory_bytes() const noexcept { return kept_.capacity(); }
 
  private:
   void keep(ByteView bytes, MonotonicTime now);
-  void drop_used();
+  void trim_for(std::size_t frame_bytes);
 
   Bytes kept_;
   bool kept_is_used_ = false;  // kept_ was handed out as a frame
