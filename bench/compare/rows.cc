@@ -165,8 +165,9 @@ void add_wire_rows(std::vector<RowPlan>& rows) {
   rows.push_back({"bulk",
                   "messages of 64 KiB with CRC and credit, one connection",
                   shape(Operation::send, 1, 16, 64 * kib),
-                  {"grey-echo", "bare-send"},
+                  {"grey-echo", "bare-send", "bare-send-crc"},
                   {{per_second, "grey-echo", "bare-send", at_least, 0.85}}});
+  rows.back().limits = {{per_second, "bare-send-crc", "bare-send", at_least, 0.85}};
 }
 
 // Fewer system calls than Asio makes for the same work: half at one connection, a tenth at many.
@@ -183,7 +184,8 @@ void add_transport_rows(std::vector<RowPlan>& rows) {
            {{per_second, "uring", "asio", at_least, 1},
             {system_calls, "uring", "asio", at_most, connections == 1 ? 0.5 : 0.1}},
            false,
-           0.25});
+           // With so much under way a short turn has only three or four round trips.
+           static_cast<std::size_t>(connections) * bytes > 16 * kib * kib ? 2 : 0.25});
     }
   }
 }

@@ -114,6 +114,9 @@ const std::vector<SystemKind>& system_kinds() {
       {"mesh-9", "skeleton mesh of 9", "The same, clients in proportion.", make_mesh<9>},
       {"bare-echo", "bare io_uring", "An echo over bare io_uring, both ends.", make_bare_echo},
       {"bare-send", "bare send", "send() to a process that only reads.", make_bare_send},
+      {"bare-send-crc", "bare send with a CRC",
+       "The same, and the sender computes each message's CRC-32. Nobody checks it or answers.",
+       make_bare_send_with_crc},
       {"bare-disk", "write + fdatasync",
        "One after the other, into a file that has its size already.", make_bare_disk},
   };

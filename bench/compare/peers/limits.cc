@@ -8,6 +8,8 @@
 #include <cstring>
 
 #include "base/check.h"
+#include "base/endian.h"
+#include "base/hash.h"
 #include "bench/bare_ring.h"
 #include "bench/compare/load/stream_load.h"
 #include "bench/compare/peers/grey_calls.h"
@@ -67,14 +69,16 @@ class BareEcho final : public BareSystem {
 
 class BareSend final : public BareSystem {
  public:
-  explicit BareSend(const Programs& programs) : BareSystem(programs, "sink") {}
+  BareSend(const Programs& programs, bool with_crc)
+      : BareSystem(programs, "sink"), with_crc_(with_crc) {}
   Status drive(const Shape& shape, Meter& meter) override {
     const SystemClock clock;
-    const Bytes message(shape.value_bytes, 'm');
+    Bytes message(shape.value_bytes, 'm');
     const int connection = bench::try_connect_to(port_);
     meter.begin(clock.now());
     bool sent = true;
     while (sent && !meter.is_over(clock.now())) {
+      if (with_crc_) store_be(message.data(), crc32(0, message));
       for (std::size_t at = 0; sent && at < message.size();) {
         const ssize_t size =
             ::send(connection, message.data() + at, message.size() - at, MSG_NOSIGNAL);
@@ -86,6 +90,9 @@ class BareSend final : public BareSystem {
     ::close(connection);
     return sent ? Status{} : fail(ErrorCode::connection_reset, "the reader has gone");
   }
+
+ private:
+  const bool with_crc_;
 };
 
 class BareDisk final : public System {
@@ -247,7 +254,10 @@ std::unique_ptr<System> make_bare_echo(const Programs& programs) {
   return std::make_unique<BareEcho>(programs);
 }
 std::unique_ptr<System> make_bare_send(const Programs& programs) {
-  return std::make_unique<BareSend>(programs);
+  return std::make_unique<BareSend>(programs, false);
+}
+std::unique_ptr<System> make_bare_send_with_crc(const Programs& programs) {
+  return std::make_unique<BareSend>(programs, true);
 }
 std::unique_ptr<System> make_bare_disk(const Programs&) { return std::make_unique<BareDisk>(); }
 std::unique_ptr<System> make_skeleton(const Programs& programs) {

@@ -8,6 +8,7 @@ std::unique_ptr<System> make_bare_echo(const Programs& programs);
 /// Plain send() of whole messages to a process that only reads.
 std::unique_ptr<System> make_bare_send(const Programs& programs);
 /// write() and fdatasync(), one after the other, in this process.
+std::unique_ptr<System> make_bare_send_with_crc(const Programs& programs);
 std::unique_ptr<System> make_bare_disk(const Programs& programs);
 /// Three processes, answers on the second acknowledgement; with and without a disk.
 std::unique_ptr<System> make_skeleton(const Programs& programs);
