@@ -142,10 +142,11 @@ void MessageRunner::submit(NodeId to, OperationRequest request, Duration timeout
         if (node == nullptr) return;
         node->executor().post([this, node, to, request, timeout, answer] {
           if (!node->ready()) return;
-          node->store().submit(
-              request, world_.now() + timeout, [this, to, answer](const OperationResult& result) {
-                network_.send(to, host(), [answer, result] { answer(&result); }, true);
-              });
+          node->store().submit(cluster::OperationRequest(request), world_.now() + timeout,
+                               [this, to, answer](const OperationResult& result) {
+                                 network_.send(
+                                     to, host(), [answer, result] { answer(&result); }, true);
+                               });
         });
       },
       false);

@@ -79,7 +79,7 @@ Answers KeyExplanation::answers() const {
   }
   Answers out(floor);
   for (const Replica& replica : replicas_) {
-    if (replica.reply) out.add(*replica.reply);
+    if (replica.reply) out.add(replica.reply->record);
   }
   return out;
 }

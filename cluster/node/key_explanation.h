@@ -8,6 +8,7 @@
 
 #include "base/hash.h"
 #include "cluster/register/agreement.h"
+#include "cluster/register/messages.h"
 #include "cluster/ring/ring.h"
 #include "protocol/explain_messages.h"
 

@@ -56,8 +56,8 @@ void ShardRouter::judge_memory(const protocol::ProcessId& met, NodeId by) {
   }
 }
 
-void ShardRouter::submit(OperationRequest request, MonotonicTime deadline,
-                         StoreNode::ResultCallback done) {
+void ShardRouter::submit(OperationRequest&& request, MonotonicTime deadline,
+                         StoreNode::ResultCallback&& done) {
   if (shard_.count == 1) return store_.submit(std::move(request), deadline, std::move(done));
   const std::uint16_t holder = shard_of(store_.placement_of(request.key).range, shard_.count);
   if (holder == shard_.index) return store_.submit(std::move(request), deadline, std::move(done));

@@ -60,7 +60,7 @@ class ShardRouter {
   ShardRouter& operator=(const ShardRouter&) = delete;
 
   /// As StoreNode::submit(), for any key.
-  void submit(OperationRequest request, MonotonicTime deadline, StoreNode::ResultCallback done);
+  void submit(OperationRequest&& request, MonotonicTime deadline, StoreNode::ResultCallback&& done);
   /// As StoreNode::read_alone(); none for a key of another shard.
   std::optional<LoneRead> read_alone(const KeyName& key, bool wants_value) {
     return store_.read_alone(key, wants_value);

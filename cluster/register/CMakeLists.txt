@@ -1,5 +1,5 @@
 grey_module(cluster_register DEPS base
-  HOT acceptor.cc coordinator.cc coordinator_cut_off.cc coordinator_homes.cc
+  HOT acceptor.cc agreement.cc coordinator.cc coordinator_cut_off.cc coordinator_homes.cc
       coordinator_majority.cc coordinator_timers.cc coordinator_turns.cc home.cc operation.cc
       record_codec.cc)
 

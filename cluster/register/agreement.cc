@@ -19,14 +19,14 @@ std::size_t Answers::count_like(const Record& record) const noexcept {
   const Ballot ballot = effective_ballot(record);
   std::size_t same = 0;
   for (std::size_t i = 0; i < count_; ++i) {
-    same += effective_ballot(replies_[i]->record) == ballot ? 1 : 0;
+    same += effective_ballot(*records_[i]) == ballot ? 1 : 0;
   }
   return same;
 }
 
 const Record* Answers::agreed(std::size_t quorum) const noexcept {
   for (std::size_t i = 0; i < count_; ++i) {
-    if (count_like(replies_[i]->record) >= quorum) return &replies_[i]->record;
+    if (count_like(*records_[i]) >= quorum) return records_[i];
   }
   return nullptr;
 }
@@ -39,9 +39,9 @@ const Record* Answers::agreed_newest(std::size_t quorum) const noexcept {
 
 const Record& Answers::newest() const {
   GREY_CHECK(count_ > 0);
-  const Record* newest = &replies_[0]->record;
+  const Record* newest = records_[0];
   for (std::size_t i = 1; i < count_; ++i) {
-    const Record& record = replies_[i]->record;
+    const Record& record = *records_[i];
     if (effective_ballot(record) > effective_ballot(*newest)) newest = &record;
   }
   return *newest;

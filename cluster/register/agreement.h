@@ -5,17 +5,16 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "cluster/register/messages.h"
 #include "cluster/register/record.h"
 
 namespace grey::cluster {
 
-/// Granted answers to one question, at most one of each replica. Refers to them.
+/// The records in granted answers to one question, at most one of each replica. Refers to them.
 class Answers {
  public:
   /// `floor`: the largest purge floor that any answer has told (rule 6).
   explicit Answers(const Ballot& floor) noexcept : floor_(floor) {}
-  void add(const ReplicaReply& reply) noexcept { replies_[count_++] = &reply; }
+  void add(const Record& reported) noexcept { records_[count_++] = &reported; }
 
   std::size_t count() const noexcept { return count_; }
   /// The record that at least `quorum` answers report at one ballot; null if there is none. There
@@ -37,7 +36,7 @@ class Answers {
   bool may_be_purged(const Record& record) const noexcept;
   Ballot effective_ballot(const Record& record) const noexcept;
 
-  std::array<const ReplicaReply*, ReplicaSet::capacity> replies_{};
+  std::array<const Record*, ReplicaSet::capacity> records_{};
   std::size_t count_ = 0;
   Ballot floor_;
 };

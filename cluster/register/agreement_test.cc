@@ -16,7 +16,7 @@ class Agreement : public OperationFixture {
     Ballot floor;
     for (const ReplicaReply& reply : replies) floor = std::max(floor, reply.purge_floor);
     Answers answers(floor);
-    for (const ReplicaReply& reply : replies) answers.add(reply);
+    for (const ReplicaReply& reply : replies) answers.add(reply.record);
     return answers;
   }
   static ReadOutlook judge(const std::vector<ReplicaReply>& replies, std::uint64_t now_ms = 0) {
@@ -99,9 +99,9 @@ TEST_F(Agreement, SaysWhatAGetDoes) {
       if (replica) votes.push_back(*replica);
     }
     ballots_.unix_ms = 60;
-    Operation get = operation(request(OperationKind::get));
+    SeenOperation get = operation(request(OperationKind::get));
     Told told;
-    Step step = get.begin_read();
+    SeenStep step = get.begin_read();
     for (int steps = 0; steps < 12 && step.kind != Step::Kind::finish; ++steps) {
       told.wrote = told.wrote || step.kind == Step::Kind::accept;
       const Step::Kind asked = step.kind;
@@ -113,7 +113,7 @@ TEST_F(Agreement, SaysWhatAGetDoes) {
         const bool can = replicas[i].has_value();
         const ReplicaReply answer =
             asked == Step::Kind::accept ? accepted() : replicas[i].value_or(accepted());
-        Step next = can ? get.on_reply(i, answer) : get.on_no_reply(i);
+        SeenStep next = can ? get.on_reply(i, answer) : get.on_no_reply(i);
         if (next.kind != Step::Kind::wait) step = std::move(next);
       }
     }

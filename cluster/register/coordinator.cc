@@ -63,7 +63,7 @@ Ballot Coordinator::mint(std::uint64_t round) {
 
 // ---- operations -------------------------------------------------------------------------------
 
-void Coordinator::start(OperationHandle handle, OperationRequest request, MonotonicTime deadline,
+void Coordinator::start(OperationHandle handle, OperationRequest&& request, MonotonicTime deadline,
                         MonotonicTime now) {
   ++counters_.started;
   if (!has_room_for(request)) {
@@ -161,25 +161,17 @@ Step Coordinator::first_step_at_home(Operation& operation, const HomeRange& home
   if (home_keys_.fast_cas_banned(key, home.promise)) return operation.begin_prepare();
   const Record* cached = home_keys_.last_write(key, home.promise);
   if (cached != nullptr && cached->expired(unix_time_ms())) return operation.begin_prepare();
-  if (cached != nullptr && request.expected.matches(*cached)) {
-    const Record last = *cached;
-    return operation.begin_home_accept(home.promise, &last);
-  }
-  if (cached != nullptr && options_.bugs.has(PlantedBug::home_fails_from_cache)) {
-    Step step;
-    step.kind = Step::Kind::finish;
-    step.result.error = ErrorCode::precondition_failed;
-    step.result.record = *cached;
-    return step;
+  if (cached != nullptr &&
+      (request.expected.matches(*cached) || options_.bugs.has(PlantedBug::home_fails_from_cache))) {
+    return operation.begin_home_accept(home.promise, cached);
   }
   return operation.begin_home_read(home.promise);
 }
 
-void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
-                          MonotonicTime now) {
+void Coordinator::execute(OperationHandle handle, Running& running, Step step, MonotonicTime now) {
   switch (step.kind) {
     case Step::Kind::finish:
-      return end(handle, std::move(step.result), now);
+      return end(handle, running.operation.take_result(), now);
     case Step::Kind::wait:
       if (step.hurry) wait_shortly(running, now);
       break;
@@ -207,9 +199,9 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step&& step,
       running.is_round = step.kind != Step::Kind::pause;
       running.spared.reset();
       running.stand_ins.reset();
-      std::optional<ReplicaReply> own;
-      if (step.kind != Step::Kind::pause) own = send_step(handle, running, step, now);
-      if (step.kind == Step::Kind::accept) answer_early(handle, running, step.record);
+      if (step.kind == Step::Kind::pause) break;
+      const std::optional<ReplicaReply> own = send_step(handle, running, step, now);
+      if (step.kind == Step::Kind::accept) answer_early(handle, running);
       watch(handle, running);
       if (own) {
         const ReplicaSet& replicas = running.operation.request().placement.replicas;
@@ -227,7 +219,7 @@ Duration Coordinator::wait_of(const Running& running, const Step& step) {
     const int doublings = std::clamp(running.rounds_timed_out - 1, 0, 4);
     const bool has_value = step.kind == Step::Kind::accept;
     return options_.step_timeout * (1 << doublings) +
-           time_for_value(has_value ? step.record.value.size() : 0);
+           time_for_value(has_value ? running.operation.record().value.size() : 0);
   }
   // A read that found a write half way asks again soon; one without a majority less and less often.
   if (step.hurry) {
@@ -262,9 +254,9 @@ std::optional<ReplicaReply> Coordinator::send_step(OperationHandle handle, Runni
   running.nearest = static_cast<std::uint8_t>(nearest);
   if (step.kind == Step::Kind::prepare) {
     ++counters_.prepares;
-    message.body = PrepareRequest{step.ballot, step.want_values};
+    message.body = PrepareRequest{running.operation.ballot(), step.want_values};
   } else if (step.kind == Step::Kind::accept) {
-    message.body = AcceptRequest{step.record};
+    message.body.emplace<AcceptRequest>(running.operation.record());
   } else {
     ++counters_.read_rounds;
   }
@@ -316,6 +308,7 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
   operations_.fetch(handle + 6);
   if (const Running* const third = operations_.find(handle + 3)) {
     prefetch(third->home);
+    third->operation.fetch_reports();
     third->operation.request().value.fetch_owners();
     if (third->operation.has_turn()) {
       home_keys_.fetch_place(third->in_home_keys);
@@ -364,12 +357,12 @@ void Coordinator::take_answer(OperationHandle handle, Running& running, std::siz
     refused.error = ErrorCode::overloaded;
     return end(handle, std::move(refused), now);
   }
-  Step step = running.operation.on_reply(replica, reply);
+  const Step step = running.operation.on_reply(replica, reply);
   count_reply_values(running, running.operation.reply_value_bytes());
   if (running.stand_ins.test(replica) && reply.error == ErrorCode::ok) {
     latecomers_.forget(running.operation.request().placement.replicas.nodes[replica]);
   }
-  advance(handle, running, std::move(step), now);
+  advance(handle, running, step, now);
 }
 
 bool Coordinator::has_room_for(const OperationRequest& request) const noexcept {
@@ -418,7 +411,7 @@ void Coordinator::on_no_reply(NodeId from, const RequestId& id, MonotonicTime no
 // Async durability. The option never reaches a replica: what is promised and accepted is on disk
 // before it counts, as ever, and the write keeps its turn until it has ended. Only the client's
 // answer leaves early, and it is evidence of nothing.
-void Coordinator::answer_early(OperationHandle handle, Running& running, const Record& proposed) {
+void Coordinator::answer_early(OperationHandle handle, Running& running) {
   const OperationRequest& request = running.operation.request();
   if (request.durability != Durability::async || running.answered ||
       !running.operation.attempted() || answered_early_ >= options_.early_answers_max) {
@@ -429,7 +422,7 @@ void Coordinator::answer_early(OperationHandle handle, Running& running, const R
   ++counters_.async_answers;
   OperationResult result;
   result.early = true;
-  result.record = proposed;
+  result.record = running.operation.record();
   result.record.value = {};
   result.round_seen = running.operation.round_seen();
   result.home_ballot = home_ballot_of(running.home);
@@ -455,7 +448,7 @@ void Coordinator::count(const OperationRequest& request, const OperationResult& 
   counters_.all_unmet += unmet ? 1 : 0;
 }
 
-void Coordinator::end(OperationHandle handle, OperationResult result, MonotonicTime now) {
+void Coordinator::end(OperationHandle handle, OperationResult&& result, MonotonicTime now) {
   const auto ended = operations_.take(handle);
   Running& running = *ended;
   count_reply_values(running, 0);

@@ -51,7 +51,7 @@ class CoordinatorEnvironment {
   virtual void hurry(NodeId) {}
   /// The answer to the operation; called exactly once for each. It is over then, unless the result
   /// is an early one: then it runs on unseen, until it is chosen, lost or out of time.
-  virtual void finish(OperationHandle handle, OperationResult result) = 0;
+  virtual void finish(OperationHandle handle, OperationResult&& result) = 0;
   /// The node is known to lack the newest record of the key, or likely to.
   virtual void note_lagging(const KeyName&, NodeId) {}
   /// The answer of this node's own replica to a READ, if it can give it now. If not, nothing has
@@ -154,7 +154,7 @@ class Coordinator final : private BallotSource {
 
   /// Starts an operation under a handle that the caller has not used before; finish() reports its
   /// end by `deadline` at the latest, perhaps from inside this call.
-  void start(OperationHandle handle, OperationRequest request, MonotonicTime deadline,
+  void start(OperationHandle handle, OperationRequest&& request, MonotonicTime deadline,
              MonotonicTime now);
   /// For a majority's get of a key that has one replica, this node's, which holds this of the key
   /// and its range. None if it takes more than a look: start() one then.
@@ -210,7 +210,8 @@ class Coordinator final : private BallotSource {
 
  private:
   struct Running {
-    Running(Coordinator& self, OperationRequest request, HomeRange& home_of_key, MonotonicTime ends)
+    Running(Coordinator& self, OperationRequest&& request, HomeRange& home_of_key,
+            MonotonicTime ends)
         : operation(std::move(request), home_of_key.round_seen, self, self.options_.bugs),
           home(home_of_key),
           deadline(ends) {}
@@ -262,7 +263,7 @@ class Coordinator final : private BallotSource {
   /// When the operation is given up unless a majority is connected by then; `never` while one is.
   MonotonicTime cut_off_at(const Running& running, MonotonicTime now);
   void end_cut_off(OperationHandle handle, const Running& running, MonotonicTime now);
-  void execute(OperationHandle handle, Running& running, Step&& step, MonotonicTime now);
+  void execute(OperationHandle handle, Running& running, Step step, MonotonicTime now);
   /// Who sends the value along: this node's own replica unless it is late, else the first that
   /// seems to be up.
   std::size_t nearest_of(const Placement& placement) const;
@@ -280,11 +281,11 @@ class Coordinator final : private BallotSource {
   void fetch_following(OperationHandle handle) const;
   void take_answer(OperationHandle handle, Running& running, std::size_t replica,
                    const ReplicaReply& reply, MonotonicTime now);
-  void answer_early(OperationHandle handle, Running& running, const Record& proposed);
+  void answer_early(OperationHandle handle, Running& running);
   /// The latest ballot under the range's promise, if it is held: an OperationResult::home_ballot.
   Ballot home_ballot_of(const HomeRange& home) const;
   void count(const OperationRequest& request, const OperationResult& result);
-  void end(OperationHandle handle, OperationResult result, MonotonicTime now);
+  void end(OperationHandle handle, OperationResult&& result, MonotonicTime now);
   bool window_is_near(const OperationRequest& request, std::uint64_t round_seen);
   void note_lagging(const Running& running, const OperationResult& result);
   void after_write(const Running& running, const OperationResult& result);

@@ -102,7 +102,7 @@ void Coordinator::advance(OperationHandle handle, Running& running, Step step, M
     }
     if (!is_enough || !is_open) ask_spared(handle, running, now);
   }
-  execute(handle, running, std::move(step), now);
+  execute(handle, running, step, now);
 }
 
 }  // namespace grey::cluster

@@ -298,7 +298,7 @@ class CoordinatorRefuses : public CoordinatorTest {
   class Quiet final : public CoordinatorEnvironment {
    public:
     void send(NodeId, const RequestId&, const ReplicaRequest&) override { ++sent; }
-    void finish(OperationHandle, OperationResult result) override { error = result.error; }
+    void finish(OperationHandle, OperationResult&& result) override { error = result.error; }
     bool reachable(NodeId) const override { return true; }
     int sent = 0;
     ErrorCode error = ErrorCode::ok;
@@ -373,7 +373,8 @@ TEST_F(CoordinatorRefuses, NobodyForEverWhoKnowsOfMoreRoundsThanThisNode) {
   do {
     ASSERT_LE(handle, 12u);
     environment.error = ErrorCode::ok;
-    coordinator.start(++handle, ahead, MonotonicTime{} + std::chrono::seconds(1), {});
+    coordinator.start(++handle, OperationRequest(ahead), MonotonicTime{} + std::chrono::seconds(1),
+                      {});
     if (environment.error != ErrorCode::ok) {
       EXPECT_EQ(environment.error, ErrorCode::window_stale);
       EXPECT_EQ(coordinator.highest_round(), 0u) << "a refusal lifts nothing";

@@ -119,8 +119,8 @@ TEST_F(AbandonedHomeWrite, ACasFromTheCacheWouldOverwriteItAfterItWasRead) {
    private:
     Ballot next_;
   } ballots(home_);
-  Operation unbanned(ScriptedCluster::cas(3, "1", "3"), 1, ballots);
-  const Step accept = unbanned.begin_home_accept(home_, &chosen_);
+  SeenOperation unbanned(ScriptedCluster::cas(3, "1", "3"), 1, ballots);
+  const SeenStep accept = unbanned.begin_home_accept(home_, &chosen_);
 
   put_2_arrives_at_b_and_c(true);
   const OperationHandle read = cluster_.start(y_node, ScriptedCluster::get());
@@ -131,7 +131,7 @@ TEST_F(AbandonedHomeWrite, ACasFromTheCacheWouldOverwriteItAfterItWasRead) {
   message.request.body = AcceptRequest{accept.record};
   EXPECT_EQ(unbanned.on_reply(1, cluster_.deliver(message)).kind, Step::Kind::wait);
   message.replica = 3;
-  const Step end = unbanned.on_reply(2, cluster_.deliver(message));
+  const SeenStep end = unbanned.on_reply(2, cluster_.deliver(message));
   EXPECT_EQ(end.result.error, ErrorCode::ok);  // CAS(1 → 3) "succeeds" on a key that held 2
 }
 

@@ -18,7 +18,7 @@ bool Expectation::matches(const Record& record) const noexcept {
   return false;
 }
 
-Operation::Operation(OperationRequest request, std::uint64_t round_seen, BallotSource& ballots,
+Operation::Operation(OperationRequest&& request, std::uint64_t round_seen, BallotSource& ballots,
                      PlantedBugs bugs)
     : request_(std::move(request)), ballots_(&ballots), bugs_(bugs), round_seen_(round_seen) {
   GREY_CHECK(request_.placement.replicas.count > 0);
@@ -38,7 +38,7 @@ Step Operation::enter(Phase phase, Step::Kind kind) {
 
 std::size_t Operation::reply_value_bytes() const noexcept {
   std::size_t bytes = 0;
-  for (const ReplicaReply& reply : replies_) bytes += reply.record.value.size();
+  for (const Report& report : reports_) bytes += report.record.value.size();
   return bytes;
 }
 
@@ -55,16 +55,17 @@ Step Operation::begin_home_accept(const Ballot& home, const Record* cached) {
   fast_ = true;
   const Ballot b = ballots_->mint(home.round);
   GREY_CHECK(b.same_interval(home));
-  Record record;
   if (request_.kind == OperationKind::cas) {
     // Rule 9: only the home's own last chosen write of this promise may be built on unseen.
-    GREY_CHECK(cached != nullptr && request_.expected.matches(*cached));
-    record = proposal_on(*cached, b);
-  } else {
-    record = proposal_on({}, b);
-    // Rule 8: a blind write's base is unknown.
-    if (!bugs_.has(PlantedBug::blind_write_claims_base)) record.base.reset();
+    GREY_CHECK(cached != nullptr);
+    const bool matches = request_.expected.matches(*cached);
+    GREY_CHECK(matches || bugs_.has(PlantedBug::home_fails_from_cache));
+    if (!matches) return finish(ErrorCode::precondition_failed, *cached);
+    return accept(proposal_on(cached->ballot, b), Purpose::proposal);
   }
+  Record record = proposal_on({}, b);
+  // Rule 8: a blind write's base is unknown.
+  if (!bugs_.has(PlantedBug::blind_write_claims_base)) record.base.reset();
   return accept(std::move(record), Purpose::proposal);
 }
 
@@ -115,7 +116,6 @@ Step Operation::prepare() {
   round_seen_ = std::max(round_seen_, round);
   prepared_ = true;
   Step step = enter(Phase::preparing, Step::Kind::prepare);
-  step.ballot = ballot_;
   // What a blind write replaces is nothing to it, unless it may be its own work.
   const bool is_blind =
       request_.kind == OperationKind::put || request_.kind == OperationKind::remove;
@@ -123,7 +123,7 @@ Step Operation::prepare() {
   return step;
 }
 
-Step Operation::accept(Record record, Purpose purpose) {
+Step Operation::accept(Record&& record, Purpose purpose) {
   purpose_ = purpose;
   ballot_ = record.ballot;
   record_ = std::move(record);
@@ -137,7 +137,6 @@ Step Operation::accept(Record record, Purpose purpose) {
     last_ = ballot_;
   }
   Step step = enter(Phase::accepting, Step::Kind::accept);
-  step.record = record_;
   // Larger ones travel alone, so that nothing is saved by sending them later.
   constexpr std::size_t value_bytes_max = 4096;
   step.majority_first =
@@ -146,7 +145,7 @@ Step Operation::accept(Record record, Purpose purpose) {
 }
 
 Step Operation::wait_for_turn() {
-  replies_.clear();
+  reports_.clear();
   return enter(Phase::idle, Step::Kind::turn);
 }
 
@@ -167,17 +166,21 @@ Step Operation::pause_before_read() {
   return step;
 }
 
-Step Operation::finish(ErrorCode error, Record record) {
+Step Operation::finish(ErrorCode error, const Record& record) {
   ended_in_ = std::exchange(phase_, Phase::idle);
-  Step step;
-  step.kind = Step::Kind::finish;
-  step.result.error = error;
-  step.result.record = std::move(record);
-  step.result.round_seen = round_seen_;
-  const bool applied = error == ErrorCode::ok || error == ErrorCode::not_all_replicas;
-  step.result.fast_path = fast_ && applied;
-  step.result.expiry = wrote_expiry_;
-  return step;
+  outcome_ = error;
+  if (&record != &record_) record_ = record;
+  return {.kind = Step::Kind::finish};
+}
+
+OperationResult Operation::take_result() {
+  const bool applied = outcome_ == ErrorCode::ok || outcome_ == ErrorCode::not_all_replicas;
+  return {.error = outcome_,
+          .record = std::move(record_),
+          .round_seen = round_seen_,
+          .home_ballot = {},
+          .fast_path = fast_ && applied,
+          .expiry = wrote_expiry_};
 }
 
 Step Operation::answer_get(const Record& record) {
@@ -210,7 +213,7 @@ Step Operation::on_reply(std::size_t replica, const ReplicaReply& reply) {
     votes_[replica] = Vote::refused;
   }
   keep(replica, reply);
-  floor_ = std::max(floor_, reply.purge_floor);
+  if (phase_ != Phase::accepting) floor_ = std::max(floor_, reply.purge_floor);
   return advance();
 }
 
@@ -298,8 +301,9 @@ Step Operation::advance() {
 // Rules 6 and 19, as judge_read() has them.
 Step Operation::advance_reading() {
   const std::size_t alike = bugs_.has(PlantedBug::read_of_one) ? 1 : needed();
-  const ReadOutlook outlook = judge_read(answers(), alike, request_.placement.replicas.majority(),
-                                         ballots_->unix_time_ms());
+  const std::size_t majority = request_.placement.replicas.majority();
+  if (count(Vote::granted) < std::min(alike, majority) && !all_settled()) return {};
+  const ReadOutlook outlook = judge_read(answers(), alike, majority, ballots_->unix_time_ms());
   if (outlook.kind == ReadOutlook::Kind::expired) {
     if (bugs_.has(PlantedBug::local_clock_hides_value)) return finish(ErrorCode::not_found);
     return prepare();  // gone is what is chosen, not what a clock says
@@ -328,7 +332,7 @@ Step Operation::advance_reading() {
 
 Step Operation::advance_stale_reading() {
   for (std::size_t i = 0; i < request_.placement.replicas.count; ++i) {
-    if (votes_[i] == Vote::granted) return answer_get(replies_[i].record);
+    if (votes_[i] == Vote::granted) return answer_get(reports_[i].record);
   }
   if (reads_ == 1) return stale_read();
   return all_settled() ? pause_before_read() : Step{};
@@ -336,9 +340,9 @@ Step Operation::advance_stale_reading() {
 
 const Record* Operation::with_value(const Record& wanted) const {
   for (std::size_t i = 0; i < request_.placement.replicas.count; ++i) {
-    const bool whole = replies_[i].value_included || !request_.wants_value;
-    if (votes_[i] == Vote::granted && whole && replies_[i].record.ballot == wanted.ballot) {
-      return &replies_[i].record;
+    const bool whole = reports_[i].value_included || !request_.wants_value;
+    if (votes_[i] == Vote::granted && whole && reports_[i].record.ballot == wanted.ballot) {
+      return &reports_[i].record;
     }
   }
   return nullptr;
@@ -372,7 +376,7 @@ Step Operation::advance_home_reading() {
     const bool in_reach = newest.ballot < home_ || newest.ballot.same_interval(home_);
     if (!in_reach || expired(newest)) return prepare();
     if (request_.expected.matches(newest)) {
-      return accept(proposal_on(newest, ballots_->mint(home_.round)), Purpose::proposal);
+      return accept(proposal_on(newest.ballot, ballots_->mint(home_.round)), Purpose::proposal);
     }
     // Rule 11: a failure needs agreement, and that no attempt was ever sent.
     if (answers().agreed_newest(replicas.majority()) != nullptr && !attempted()) {
@@ -498,11 +502,11 @@ Step Operation::propose_on(const Record& current, Purpose on_mismatch, bool mism
     // not match "absent" it fails, and then that write must be chosen first: nobody may see the
     // value after it was called gone.
     if (!request_.expected.matches(Record{})) return end_expired(current, on_mismatch);
-    return accept(proposal_on(current, ballot_), Purpose::proposal);
+    return accept(proposal_on(current.ballot, ballot_), Purpose::proposal);
   }
   if (request_.kind != OperationKind::cas || request_.expected.matches(current) ||
       bugs_.has(PlantedBug::cas_ignores_expectation)) {
-    return accept(proposal_on(current, ballot_), Purpose::proposal);
+    return accept(proposal_on(current.ballot, ballot_), Purpose::proposal);
   }
   const bool is_settled = mismatch_is_settled || bugs_.has(PlantedBug::failure_before_chosen);
   if (is_settled) return finish(ErrorCode::precondition_failed, current);
@@ -518,10 +522,10 @@ Step Operation::resolve_answer() {
   return finish(ErrorCode::outcome_unknown, record_);
 }
 
-Record Operation::proposal_on(const Record& current, const Ballot& at) const {
+Record Operation::proposal_on(const Ballot& base, const Ballot& at) const {
   Record record;
   record.ballot = at;
-  record.base = current.ballot;
+  record.base = base;
   record.operation = request_.id;
   const bool removes = request_.kind == OperationKind::remove ||
                        (request_.kind == OperationKind::cas && request_.cas_removes);
@@ -547,7 +551,7 @@ std::size_t Operation::needed() const noexcept {
 
 const Record& Operation::first_granted() const noexcept {
   const auto first = std::find(votes_.begin(), votes_.end(), Vote::granted);
-  return replies_[static_cast<std::size_t>(first - votes_.begin())].record;
+  return reports_[static_cast<std::size_t>(first - votes_.begin())].record;
 }
 
 bool Operation::all_settled() const noexcept { return count(Vote::none) == 0; }
@@ -555,7 +559,7 @@ bool Operation::all_settled() const noexcept { return count(Vote::none) == 0; }
 Answers Operation::answers() const {
   Answers out(floor_);
   for (std::size_t i = 0; i < request_.placement.replicas.count; ++i) {
-    if (votes_[i] == Vote::granted) out.add(replies_[i]);
+    if (votes_[i] == Vote::granted) out.add(reports_[i].record);
   }
   return out;
 }
@@ -566,7 +570,7 @@ bool Operation::may_lack_record(std::size_t replica, const Record& result) const
     return votes_[replica] == Vote::refused || votes_[replica] == Vote::lost;
   }
   return ended_in_ == Phase::reading && votes_[replica] == Vote::granted &&
-         replies_[replica].record.ballot < result.ballot;
+         reports_[replica].record.ballot < result.ballot;
 }
 
 void Operation::note_rounds(const ReplicaReply& reply) {
@@ -577,10 +581,11 @@ void Operation::note_rounds(const ReplicaReply& reply) {
 // Nobody looks at what was said to an ACCEPT, but it ends the value of an earlier answer.
 void Operation::keep(std::size_t replica, const ReplicaReply& reply) {
   if (phase_ != Phase::accepting) {
-    replies_.resize(request_.placement.replicas.count);
-    replies_[replica] = reply;
-  } else if (!replies_.empty()) {
-    replies_[replica] = {};
+    reports_.resize(request_.placement.replicas.count);
+    reports_[replica].record = reply.record;
+    reports_[replica].value_included = reply.value_included;
+  } else if (!reports_.empty()) {
+    reports_[replica] = {};
   }
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/prefetch.h"
 #include "cluster/register/agreement.h"
 #include "cluster/register/ballot.h"
 #include "cluster/register/messages.h"
@@ -78,7 +79,8 @@ struct OperationResult {
   bool early = false;
 };
 
-/// What the coordinator does next for an operation.
+/// What the coordinator does next for an operation. Every answer of a replica yields one, so it
+/// fits into registers: what is to be sent, or told, stays with the operation.
 struct Step {
   /// turn: a get has to prepare, and has not the turn of its key. It begins anew when it may.
   enum class Kind : std::uint8_t { wait, read, prepare, accept, pause, turn, finish };
@@ -89,9 +91,6 @@ struct Step {
   bool no_values = false;       // read: of nobody
   bool hurry = false;           // wait, pause: only a short moment
   std::uint32_t tries = 0;      // pause: read rounds so far before a read, else rounds lost
-  Ballot ballot;                // prepare
-  Record record;                // accept
-  OperationResult result;       // finish
 };
 
 /// Mints ballots that no other attempt of this process ever had.
@@ -111,7 +110,7 @@ class BallotSource {
 
 class Operation {
  public:
-  Operation(OperationRequest request, std::uint64_t round_seen, BallotSource& ballots,
+  Operation(OperationRequest&& request, std::uint64_t round_seen, BallotSource& ballots,
             PlantedBugs bugs = {});
 
   /// Tells of a round in use, so that the first PREPARE goes above it; before the start.
@@ -143,12 +142,23 @@ class Operation {
   /// What a put or remove writes, without a ballot.
   Record blind_record() const { return proposal_on({}, {}); }
 
+  /// Of the current step, if that is a prepare.
+  const Ballot& ballot() const noexcept { return ballot_; }
+  /// Of the current step, if that is an accept.
+  const Record& record() const noexcept { return record_; }
+  /// Once, after the step finish.
+  OperationResult take_result();
+
   const OperationRequest& request() const noexcept { return request_; }
   /// True once an ACCEPT that carries this operation's id was sent.
   bool attempted() const noexcept { return first_.has_value(); }
   /// True if this operation prepared the key above its home's interval.
   bool prepared() const noexcept { return prepared_; }
   std::uint64_t round_seen() const noexcept { return round_seen_; }
+  /// Has the processor fetch what it keeps of replies, which lies apart from it.
+  [[gnu::always_inline]] void fetch_reports() const noexcept {
+    if (!reports_.empty()) prefetch_bytes(reports_.data(), 0, reports_.size() * sizeof(Report));
+  }
   /// Of the values in the replies that it keeps.
   std::size_t reply_value_bytes() const noexcept;
   /// True if `replica` has answered the current step, or will not.
@@ -181,14 +191,20 @@ class Operation {
     resolve_identity
   };
 
+  /// What is needed of an answer to a READ or a PREPARE.
+  struct Report {
+    Record record;
+    bool value_included = false;
+  };
+
   Step enter(Phase phase, Step::Kind kind);
   Step read(bool want_values);
   Step prepare();
-  Step accept(Record record, Purpose purpose);
+  Step accept(Record&& record, Purpose purpose);
   Step wait_for_turn();
   Step pause();
   Step pause_before_read();
-  Step finish(ErrorCode error, Record record = {});
+  Step finish(ErrorCode error, const Record& record = {});
   Step answer_get(const Record& record);
   Step stale_read();
   Step advance();  // after a vote: what the votes so far allow
@@ -220,7 +236,7 @@ class Operation {
   Step hurry() const;
   void note_rounds(const ReplicaReply& reply);
   void keep(std::size_t replica, const ReplicaReply& reply);
-  Record proposal_on(const Record& current, const Ballot& at) const;
+  Record proposal_on(const Ballot& base, const Ballot& at) const;
 
   OperationRequest request_;
   BallotSource* ballots_;
@@ -229,12 +245,13 @@ class Operation {
   Phase phase_ = Phase::idle;
   Phase ended_in_ = Phase::idle;
   Purpose purpose_ = Purpose::proposal;
-  Ballot ballot_;                // of the current prepare or accept
-  Ballot home_;                  // the range promise in use on the fast path
-  Record record_;                // being accepted
-  Ballot source_;                // resolve: the ballot of the record that record_ copies
-  std::optional<Ballot> first_;  // rule 12: the earliest attempt
-  Ballot last_;                  // the latest attempt; only a planted bug looks at it
+  ErrorCode outcome_ = ErrorCode::ok;  // at the end
+  Ballot ballot_;                      // of the current prepare or accept
+  Ballot home_;                        // the range promise in use on the fast path
+  Record record_;                      // being accepted; at the end, that of the result
+  Ballot source_;                      // resolve: the ballot of the record that record_ copies
+  std::optional<Ballot> first_;        // rule 12: the earliest attempt
+  Ballot last_;                        // the latest attempt; only a planted bug looks at it
   std::uint64_t round_seen_;
   Ballot floor_;  // the largest purge floor seen in this step (rule 6)
   std::uint32_t reads_ = 0;
@@ -251,7 +268,7 @@ class Operation {
   std::array<Vote, ReplicaSet::capacity> votes_{};
   std::bitset<ReplicaSet::capacity> recovering_;  // replicas that have said so
   // By replica; none before one has been asked for its record, which most writes do not do.
-  std::vector<ReplicaReply> replies_;
+  std::vector<Report> reports_;
 };
 
 }  // namespace grey::cluster

@@ -17,10 +17,10 @@ class OperationExpiry : public OperationFixture {
     return record;
   }
   /// The step after a majority has granted the PREPARE and reported `record`.
-  static Step prepared_on(Operation& op, const Record& record) {
+  static SeenStep prepared_on(SeenOperation& op, const Record& record) {
     return majority(op, holds(record));
   }
-  static void expect_expiry_write(const Step& step, const Record& of) {
+  static void expect_expiry_write(const SeenStep& step, const Record& of) {
     ASSERT_EQ(step.kind, Step::Kind::accept);
     EXPECT_EQ(step.record.kind, RecordKind::tombstone);
     EXPECT_EQ(step.record.base, of.ballot);
@@ -33,27 +33,27 @@ class OperationExpiry : public OperationFixture {
 };
 
 TEST_F(OperationExpiry, AReaderPastTheExpiryRunsTheExpiryWriteAndThenReportsGone) {
-  Operation op = operation(request(OperationKind::get));
+  SeenOperation op = operation(request(OperationKind::get));
   op.begin_read();
   EXPECT_EQ(majority(op, holds(old_)).kind, Step::Kind::prepare);  // agreed, but not the answer
   expect_expiry_write(prepared_on(op, old_), old_);
-  const Step end = majority(op, accepted());
+  const SeenStep end = majority(op, accepted());
   EXPECT_EQ(end.result.error, ErrorCode::not_found);
   EXPECT_TRUE(end.result.expiry);
 }
 
 TEST_F(OperationExpiry, BeforeItsTimeByTheReadersClockItIsRead) {
   ballots_.unix_ms = expiry_ms - 1;
-  Operation op = operation(request(OperationKind::get));
+  SeenOperation op = operation(request(OperationKind::get));
   op.begin_read();
-  const Step end = majority(op, holds(old_));
+  const SeenStep end = majority(op, holds(old_));
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_EQ(end.result.record.expires_at_ms, expiry_ms);
   EXPECT_FALSE(end.result.expiry);
 }
 
 TEST_F(OperationExpiry, AReaderThatFailsToExpireItSaysNothing) {
-  Operation op = operation(request(OperationKind::get));
+  SeenOperation op = operation(request(OperationKind::get));
   op.begin_read();
   majority(op, holds(old_));
   prepared_on(op, old_);
@@ -64,7 +64,7 @@ TEST_F(OperationExpiry, AReaderThatFailsToExpireItSaysNothing) {
   const Record newer = value_record(foreign(50), "new", 2);
   both(op, holds(newer), holds(old_));
   ASSERT_EQ(op.on_no_reply(2).kind, Step::Kind::prepare);
-  const Step copy = both(op, holds(newer), holds(old_));
+  const SeenStep copy = both(op, holds(newer), holds(old_));
   ASSERT_EQ(copy.kind, Step::Kind::accept);
   EXPECT_EQ(copy.record.value.view(), "new");
   EXPECT_EQ(majority(op, accepted()).result.error, ErrorCode::ok);
@@ -73,7 +73,7 @@ TEST_F(OperationExpiry, AReaderThatFailsToExpireItSaysNothing) {
 TEST_F(OperationExpiry, CopiesKeepTheExpiry) {
   ballots_.unix_ms = expiry_ms - 1;
   EXPECT_EQ(old_.identity_at(foreign(9)).expires_at_ms, expiry_ms);
-  Operation op = operation(request(OperationKind::resolve));
+  SeenOperation op = operation(request(OperationKind::resolve));
   op.begin_prepare();
   EXPECT_EQ(prepared_on(op, old_).record.expires_at_ms, expiry_ms);
 }
@@ -81,7 +81,7 @@ TEST_F(OperationExpiry, CopiesKeepTheExpiry) {
 TEST_F(OperationExpiry, WhatIsProposedAgainExpiresWhenItWouldHave) {
   OperationRequest put = request(OperationKind::put);
   put.expires_at_ms = 77'000;
-  Operation op = operation(std::move(put));
+  SeenOperation op = operation(std::move(put));
   op.begin_prepare();
   EXPECT_EQ(majority(op, absent()).record.expires_at_ms, 77'000u);
   ballots_.unix_ms = 50'000;
@@ -93,9 +93,9 @@ TEST_F(OperationExpiry, ARemovalHasNone) {
   OperationRequest cas_remove = cas("v", "");
   cas_remove.cas_removes = true;
   cas_remove.expires_at_ms = 77'000;
-  Operation op = operation(std::move(cas_remove));
+  SeenOperation op = operation(std::move(cas_remove));
   op.begin_prepare();
-  const Step step = majority(op, holds(value_record(foreign(1), "v", 1)));
+  const SeenStep step = majority(op, holds(value_record(foreign(1), "v", 1)));
   EXPECT_EQ(step.record.kind, RecordKind::tombstone);
   EXPECT_EQ(step.record.expires_at_ms, 0u);
 }
@@ -105,9 +105,9 @@ TEST_F(OperationExpiry, ARemovalHasNone) {
 TEST_F(OperationExpiry, ACasForAbsentTakesTheExpiredValuesPlaceInOneStep) {
   OperationRequest r = request(OperationKind::cas);
   r.expected.kind = Expectation::Kind::absent;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   op.begin_prepare();
-  const Step step = prepared_on(op, old_);
+  const SeenStep step = prepared_on(op, old_);
   ASSERT_EQ(step.kind, Step::Kind::accept);
   EXPECT_EQ(step.record.value.view(), "new");
   EXPECT_EQ(step.record.base, old_.ballot);
@@ -115,10 +115,10 @@ TEST_F(OperationExpiry, ACasForAbsentTakesTheExpiredValuesPlaceInOneStep) {
 }
 
 TEST_F(OperationExpiry, ACasForTheExpiredValueFailsOnlyOnceTheExpiryIsChosen) {
-  Operation op = operation(cas("v", "new"));
+  SeenOperation op = operation(cas("v", "new"));
   op.begin_prepare();
   expect_expiry_write(prepared_on(op, old_), old_);  // though the mismatch is agreed
-  const Step end = majority(op, accepted());
+  const SeenStep end = majority(op, accepted());
   EXPECT_EQ(end.result.error, ErrorCode::precondition_failed);
   EXPECT_FALSE(end.result.record.has_value());
 }
@@ -126,16 +126,16 @@ TEST_F(OperationExpiry, ACasForTheExpiredValueFailsOnlyOnceTheExpiryIsChosen) {
 TEST_F(OperationExpiry, AHomeNeitherComparesNorFailsOnAnExpiredValueInItsRound) {
   const Ballot home{test_epoch, 4, test_self, 1, 0};
   for (const char* expected : {"v", "other"}) {
-    Operation op = operation(cas(expected, "new"));
+    SeenOperation op = operation(cas(expected, "new"));
     op.begin_home_read(home);
     EXPECT_EQ(majority(op, holds(old_, home)).kind, Step::Kind::prepare) << expected;
   }
 }
 
 TEST_F(OperationExpiry, APutReplacesWhateverIsThere) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_prepare();
-  const Step step = prepared_on(op, old_);
+  const SeenStep step = prepared_on(op, old_);
   EXPECT_EQ(step.record.value.view(), "new");
   EXPECT_EQ(step.record.base, old_.ballot);
 }
@@ -145,12 +145,12 @@ TEST_F(OperationExpiry, APutReplacesWhateverIsThere) {
 TEST_F(OperationExpiry, AWriteWhoseValueHasExpiredMeanwhileWasApplied) {
   OperationRequest put = request(OperationKind::put);
   put.expires_at_ms = expiry_ms;
-  Operation op = operation(std::move(put));
+  SeenOperation op = operation(std::move(put));
   op.begin_prepare();
   const Record mine_record = majority(op, absent()).record;
   prepare_after_refusal(op, foreign(20));
   const Record gone = mine_record.expiry_at(foreign(20));
-  const Step own = prepared_on(op, gone);
+  const SeenStep own = prepared_on(op, gone);
   ASSERT_EQ(own.kind, Step::Kind::accept);
   EXPECT_EQ(own.record.kind, RecordKind::tombstone);  // expired it stays
   EXPECT_EQ(majority(op, accepted()).result.error, ErrorCode::ok);
@@ -159,7 +159,7 @@ TEST_F(OperationExpiry, AWriteWhoseValueHasExpiredMeanwhileWasApplied) {
 TEST_F(OperationExpiry, ResolveFindsTheWriteInItsExpiry) {
   const Record written = expiring(foreign(2), mine);
   for (const Record& found : {written, written.expiry_at(foreign(3))}) {
-    Operation op = operation(request(OperationKind::resolve));
+    SeenOperation op = operation(request(OperationKind::resolve));
     op.begin_prepare();
     EXPECT_EQ(prepared_on(op, found).kind, Step::Kind::accept);
     EXPECT_EQ(majority(op, accepted()).result.error, ErrorCode::ok);
@@ -168,11 +168,11 @@ TEST_F(OperationExpiry, ResolveFindsTheWriteInItsExpiry) {
 
 TEST_F(OperationExpiry, AnExpiryWriteSaysOfOthersWhatACasWouldSay) {
   // Derived from before my first attempt: mine died.
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_prepare();
   majority(op, holds(old_));
   prepare_after_refusal(op, foreign(30));
-  const Step again = prepared_on(op, old_.expiry_at(foreign(30)));
+  const SeenStep again = prepared_on(op, old_.expiry_at(foreign(30)));
   ASSERT_EQ(again.kind, Step::Kind::accept);
   EXPECT_EQ(again.record.operation, operation_id(mine));
 }
@@ -183,9 +183,9 @@ TEST_F(OperationExpiry, AnExpiryWriteSaysOfOthersWhatACasWouldSay) {
 TEST_F(OperationExpiry, AStaleReadShowsWhatTheReplicaHolds) {
   OperationRequest r = request(OperationKind::get);
   r.level = Level::stale_one;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   op.begin_read();
-  const Step end = op.on_reply(0, holds(old_));
+  const SeenStep end = op.on_reply(0, holds(old_));
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_EQ(end.result.record.expires_at_ms, expiry_ms);
 }
@@ -193,7 +193,7 @@ TEST_F(OperationExpiry, AStaleReadShowsWhatTheReplicaHolds) {
 TEST_F(OperationExpiry, AGetOfLevelAllReportsGoneOnceAllHaveTheExpiry) {
   OperationRequest r = request(OperationKind::get);
   r.level = Level::all;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   op.begin_read();
   majority(op, holds(old_));
   EXPECT_EQ(op.on_reply(2, holds(old_)).kind, Step::Kind::prepare);
@@ -205,7 +205,7 @@ TEST_F(OperationExpiry, AGetOfLevelAllReportsGoneOnceAllHaveTheExpiry) {
 TEST_F(OperationExpiry, ExistsAsksNoOtherQuestion) {
   OperationRequest r = request(OperationKind::get);
   r.wants_value = false;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   op.begin_read();
   EXPECT_EQ(majority(op, digest_of(old_)).kind, Step::Kind::prepare);
   expect_expiry_write(prepared_on(op, old_), old_);

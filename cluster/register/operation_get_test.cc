@@ -6,9 +6,9 @@ namespace {
 
 class OperationGet : public OperationFixture {
  protected:
-  Operation get() { return operation(request(OperationKind::get)); }
+  SeenOperation get() { return operation(request(OperationKind::get)); }
   /// A GET whose two reads found no agreement, at its PREPARE.
-  Step disagree_until_prepare(Operation& op, const Record& one, const Record& other) {
+  SeenStep disagree_until_prepare(SeenOperation& op, const Record& one, const Record& other) {
     op.begin_read();
     op.on_reply(0, holds(one));
     op.on_reply(1, holds(other));
@@ -23,9 +23,9 @@ class OperationGet : public OperationFixture {
 };
 
 TEST_F(OperationGet, AgreementOfAMajorityIsTheAnswerInOneRound) {
-  Operation op = get();
+  SeenOperation op = get();
   EXPECT_EQ(op.begin_read().kind, Step::Kind::read);
-  const Step end = majority(op, holds(old_));
+  const SeenStep end = majority(op, holds(old_));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_EQ(end.result.record.value.view(), "v");
@@ -33,83 +33,83 @@ TEST_F(OperationGet, AgreementOfAMajorityIsTheAnswerInOneRound) {
 }
 
 TEST_F(OperationGet, AgreedAbsenceAndAgreedTombstoneAreNotFound) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   EXPECT_EQ(majority(op, absent()).result.error, ErrorCode::not_found);
-  Operation other = get();
+  SeenOperation other = get();
   other.begin_read();
-  const Step end = majority(other, holds(tombstone_record(foreign(3), 1)));
+  const SeenStep end = majority(other, holds(tombstone_record(foreign(3), 1)));
   EXPECT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::not_found);
 }
 
 TEST_F(OperationGet, AThirdHigherReplyDoesNotMatter) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   EXPECT_EQ(op.on_reply(2, holds(newer_)).kind, Step::Kind::wait);
   EXPECT_EQ(op.on_reply(0, holds(old_)).kind, Step::Kind::wait);
-  const Step end = op.on_reply(1, holds(old_));
+  const SeenStep end = op.on_reply(1, holds(old_));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.record.ballot, old_.ballot);
 }
 
 TEST_F(OperationGet, TheSameValueAtTwoBallotsIsNoAgreement) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
-  const Step wait = both(op, holds(old_), holds(newer_));
+  const SeenStep wait = both(op, holds(old_), holds(newer_));
   EXPECT_EQ(wait.kind, Step::Kind::wait);
   EXPECT_TRUE(wait.hurry);
 }
 
 TEST_F(OperationGet, AsksOnceMoreBeforeItPrepares) {
-  Operation op = get();
-  const Step prepare = disagree_until_prepare(op, old_, newer_);
+  SeenOperation op = get();
+  const SeenStep prepare = disagree_until_prepare(op, old_, newer_);
   EXPECT_EQ(prepare.kind, Step::Kind::prepare);
   EXPECT_GT(prepare.ballot, newer_.ballot);
   EXPECT_TRUE(op.prepared());
 }
 
 TEST_F(OperationGet, WithoutAgreementTheLargestIsChosenAgainUnderItsOwnOperationId) {
-  Operation op = get();
-  const Step prepare = disagree_until_prepare(op, newer_, old_);
-  const Step identity = both(op, holds(old_), holds(newer_));
+  SeenOperation op = get();
+  const SeenStep prepare = disagree_until_prepare(op, newer_, old_);
+  const SeenStep identity = both(op, holds(old_), holds(newer_));
   ASSERT_EQ(identity.kind, Step::Kind::accept);
   EXPECT_EQ(identity.record.ballot, prepare.ballot);
   EXPECT_EQ(identity.record.operation, newer_.operation);
   EXPECT_EQ(identity.record.base, newer_.ballot);  // unknown at the source: the source itself
   EXPECT_EQ(op.on_reply(0, accepted()).kind, Step::Kind::wait);  // one is not chosen
-  const Step end = op.on_reply(2, accepted());
+  const SeenStep end = op.on_reply(2, accepted());
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_FALSE(op.attempted());
 }
 
 TEST_F(OperationGet, AnIdentityCopyInheritsAKnownBase) {
-  Operation op = get();
+  SeenOperation op = get();
   Record derived = newer_;
   derived.base = old_.ballot;
   disagree_until_prepare(op, old_, derived);
-  const Step identity = both(op, holds(derived), holds(old_));
+  const SeenStep identity = both(op, holds(derived), holds(old_));
   ASSERT_EQ(identity.kind, Step::Kind::accept);
   EXPECT_EQ(identity.record.base, old_.ballot);
 }
 
 TEST_F(OperationGet, AgreementInThePrepareRepliesSkipsTheIdentityRound) {
-  Operation op = get();
+  SeenOperation op = get();
   disagree_until_prepare(op, old_, newer_);
-  const Step end = majority(op, holds(newer_));
+  const SeenStep end = majority(op, holds(newer_));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.record.ballot, newer_.ballot);
 }
 
 TEST_F(OperationGet, AnIdentityRoundOfAbsenceWritesATombstone) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   op.on_timeout();
-  const Step prepare = op.on_timeout();
+  const SeenStep prepare = op.on_timeout();
   ASSERT_EQ(prepare.kind, Step::Kind::prepare);
   // The floor is above the record that another replica still has.
-  const Step identity = both(op, absent(foreign(4)), holds(old_));
+  const SeenStep identity = both(op, absent(foreign(4)), holds(old_));
   ASSERT_EQ(identity.kind, Step::Kind::accept);
   EXPECT_EQ(identity.record.kind, RecordKind::tombstone);
   EXPECT_EQ(identity.record.ballot, prepare.ballot);
@@ -119,22 +119,22 @@ TEST_F(OperationGet, AnIdentityRoundOfAbsenceWritesATombstone) {
 
 // The first may have answered before the second had what was purged since (rule 13).
 TEST_F(OperationGet, AbsenceAtTwoFloorsIsNotAgreed) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   EXPECT_EQ(both(op, absent(foreign(3)), absent(foreign(4))).kind, Step::Kind::wait);
-  Operation at_one = get();
+  SeenOperation at_one = get();
   at_one.begin_read();
   EXPECT_EQ(both(at_one, absent(foreign(4)), absent(foreign(4))).result.error,
             ErrorCode::not_found);
 }
 
 TEST_F(OperationGet, ARefusedIdentityRoundIsTriedAgainHigher) {
-  Operation op = get();
-  const Step first = disagree_until_prepare(op, old_, newer_);
+  SeenOperation op = get();
+  const SeenStep first = disagree_until_prepare(op, old_, newer_);
   both(op, holds(old_), holds(newer_));
   read_after_refusal(op, foreign(50));
   both(op, holds(old_), holds(newer_));
-  const Step again = op.on_no_reply(2);
+  const SeenStep again = op.on_no_reply(2);
   ASSERT_EQ(again.kind, Step::Kind::prepare);
   EXPECT_GT(again.ballot, first.ballot);
   EXPECT_EQ(again.ballot.round, 51U);  // no window binds a reader
@@ -143,39 +143,39 @@ TEST_F(OperationGet, ARefusedIdentityRoundIsTriedAgainHigher) {
 // ---- digest reads -----------------------------------------------------------------------------
 
 TEST_F(OperationGet, ADigestAgreesAndTheValueComesFromWhoeverSentIt) {
-  Operation op = get();
+  SeenOperation op = get();
   EXPECT_FALSE(op.begin_read().want_values);
-  const Step end = both(op, digest_of(old_), holds(old_));
+  const SeenStep end = both(op, digest_of(old_), holds(old_));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.record.value.view(), "v");
 }
 
 TEST_F(OperationGet, AgreedDigestsWaitShortlyForTheValueAndThenAskEverybodyForIt) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
-  const Step wait = majority(op, digest_of(old_));
+  const SeenStep wait = majority(op, digest_of(old_));
   EXPECT_EQ(wait.kind, Step::Kind::wait);
   EXPECT_TRUE(wait.hurry);
-  const Step again = op.on_timeout();
+  const SeenStep again = op.on_timeout();
   EXPECT_EQ(again.kind, Step::Kind::read);
   EXPECT_TRUE(again.want_values);
   EXPECT_EQ(majority(op, holds(old_)).result.record.value.view(), "v");
 }
 
 TEST_F(OperationGet, AValueOfAnotherBallotIsNotTheAgreedOne) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   op.on_reply(0, holds(value_record(foreign(9), "other", 3)));
   op.on_reply(1, digest_of(old_));
-  const Step again = op.on_reply(2, digest_of(old_));
+  const SeenStep again = op.on_reply(2, digest_of(old_));
   EXPECT_EQ(again.kind, Step::Kind::read);
   EXPECT_TRUE(again.want_values);
 }
 
 TEST_F(OperationGet, ADigestOfATombstoneIsComplete) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
-  const Step end = majority(op, digest_of(tombstone_record(foreign(2), 1)));
+  const SeenStep end = majority(op, digest_of(tombstone_record(foreign(2), 1)));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::not_found);
 }
@@ -184,25 +184,25 @@ TEST_F(OperationGet, ADigestOfATombstoneIsComplete) {
 
 TEST_F(OperationGet, ATombstoneAtOrBelowTheLargestFloorAgreesWithAbsence) {
   for (const bool tombstone_first : {true, false}) {
-    Operation op = get();
+    SeenOperation op = get();
     op.begin_read();
     const ReplicaReply kept = holds(tombstone_record(foreign(2), 1));
     const ReplicaReply dropped = absent(foreign(4));
-    const Step end = tombstone_first ? both(op, kept, dropped) : both(op, dropped, kept);
+    const SeenStep end = tombstone_first ? both(op, kept, dropped) : both(op, dropped, kept);
     ASSERT_EQ(end.kind, Step::Kind::finish);
     EXPECT_EQ(end.result.error, ErrorCode::not_found);
   }
 }
 
 TEST_F(OperationGet, ATombstoneAboveTheFloorDoesNotAgreeWithAbsence) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
-  const Step wait = both(op, holds(tombstone_record(foreign(5), 1)), absent(foreign(4)));
+  const SeenStep wait = both(op, holds(tombstone_record(foreign(5), 1)), absent(foreign(4)));
   EXPECT_EQ(wait.kind, Step::Kind::wait);
 }
 
 TEST_F(OperationGet, AValueBelowTheFloorIsNeverTakenForAbsence) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   EXPECT_EQ(both(op, holds(old_), absent(foreign(4))).kind, Step::Kind::wait);
 }
@@ -210,7 +210,7 @@ TEST_F(OperationGet, AValueBelowTheFloorIsNeverTakenForAbsence) {
 // ---- who has a vote ---------------------------------------------------------------------------
 
 TEST_F(OperationGet, AFaultyReplicaOrOneOfAnotherEpochHasNoVote) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   EXPECT_EQ(op.on_reply(0, holds(old_)).kind, Step::Kind::wait);
   EXPECT_EQ(op.on_reply(1, failed(ErrorCode::storage_corrupt)).kind, Step::Kind::wait);
@@ -221,7 +221,7 @@ TEST_F(OperationGet, AFaultyReplicaOrOneOfAnotherEpochHasNoVote) {
 }
 
 TEST_F(OperationGet, ARepeatedReplyCountsOnce) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   EXPECT_EQ(op.on_reply(0, holds(old_)).kind, Step::Kind::wait);
   EXPECT_EQ(op.on_reply(0, holds(old_)).kind, Step::Kind::wait);
@@ -230,7 +230,7 @@ TEST_F(OperationGet, ARepeatedReplyCountsOnce) {
 }
 
 TEST_F(OperationGet, ExpiresHonestly) {
-  Operation op = get();
+  SeenOperation op = get();
   op.begin_read();
   EXPECT_EQ(op.expire().error, ErrorCode::no_quorum);
   both(op, holds(old_), holds(newer_));

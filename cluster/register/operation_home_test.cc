@@ -23,13 +23,13 @@ class OperationHome : public OperationFixture {
 
 TEST_F(OperationHome, ABlindWriteIsOneRoundAndItsBaseIsUnknown) {
   for (const OperationKind kind : {OperationKind::put, OperationKind::remove}) {
-    Operation op = operation(request(kind));
-    const Step accept = op.begin_home_accept(home_, nullptr);
+    SeenOperation op = operation(request(kind));
+    const SeenStep accept = op.begin_home_accept(home_, nullptr);
     ASSERT_EQ(accept.kind, Step::Kind::accept);
     EXPECT_TRUE(accept.record.ballot.same_interval(home_));
     EXPECT_GT(accept.record.ballot, home_);
     EXPECT_EQ(accept.record.base, std::nullopt);
-    const Step end = majority(op, accepted());
+    const SeenStep end = majority(op, accepted());
     EXPECT_EQ(end.result.error, ErrorCode::ok);
     EXPECT_TRUE(end.result.fast_path);
     EXPECT_FALSE(op.prepared());
@@ -38,8 +38,8 @@ TEST_F(OperationHome, ABlindWriteIsOneRoundAndItsBaseIsUnknown) {
 
 TEST_F(OperationHome, ACasOnTheLastChosenWriteIsOneRound) {
   const Record last = cached("old");
-  Operation op = operation(cas("old", "new"));
-  const Step accept = op.begin_home_accept(home_, &last);
+  SeenOperation op = operation(cas("old", "new"));
+  const SeenStep accept = op.begin_home_accept(home_, &last);
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.base, last.ballot);
   EXPECT_GT(accept.record.ballot, last.ballot);
@@ -48,26 +48,26 @@ TEST_F(OperationHome, ACasOnTheLastChosenWriteIsOneRound) {
 
 // An operation may start before its coordinator knows of the promise that it then runs under.
 TEST_F(OperationHome, InDoubtItPreparesAboveTheHomesRound) {
-  Operation put = operation(request(OperationKind::put), 0);
-  const Step accept = put.begin_home_accept(home_, nullptr);
-  const Step prepare = put.on_timeout();
+  SeenOperation put = operation(request(OperationKind::put), 0);
+  const SeenStep accept = put.begin_home_accept(home_, nullptr);
+  const SeenStep prepare = put.on_timeout();
   ASSERT_EQ(prepare.kind, Step::Kind::prepare);
   EXPECT_GT(prepare.ballot, accept.record.ballot);
   EXPECT_GT(prepare.ballot.round, home_.round);
 
-  Operation compare = operation(cas("old", "new"), 0);
+  SeenOperation compare = operation(cas("old", "new"), 0);
   compare.begin_home_read(home_);
   EXPECT_GT(compare.on_timeout().ballot.round, home_.round);
 }
 
 TEST_F(OperationHome, ARefusedBlindWriteIsInDoubt) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_home_accept(home_, nullptr);
   prepare_after_refusal(op, foreign(9));
   EXPECT_EQ(op.expire().error, ErrorCode::outcome_unknown);
-  const Step again = majority(op, absent());
+  const SeenStep again = majority(op, absent());
   ASSERT_EQ(again.kind, Step::Kind::accept);
-  const Step end = majority(op, accepted());
+  const SeenStep end = majority(op, accepted());
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_FALSE(end.result.fast_path);
 }
@@ -75,12 +75,12 @@ TEST_F(OperationHome, ARefusedBlindWriteIsInDoubt) {
 // ---- rule 10: CAS without a cache -------------------------------------------------------------
 
 TEST_F(OperationHome, ACasReadsAMajorityThatPromisedAndProposesOnIt) {
-  Operation op = operation(cas("old", "new"));
-  const Step read = op.begin_home_read(home_);
+  SeenOperation op = operation(cas("old", "new"));
+  const SeenStep read = op.begin_home_read(home_);
   EXPECT_EQ(read.kind, Step::Kind::read);
   EXPECT_TRUE(read.want_values);
   const Record old = value_record(foreign(1), "old", 1);
-  const Step accept = both(op, promised_absent(), promised(old));
+  const SeenStep accept = both(op, promised_absent(), promised(old));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.base, old.ballot);
   EXPECT_TRUE(accept.record.ballot.same_interval(home_));
@@ -88,7 +88,7 @@ TEST_F(OperationHome, ACasReadsAMajorityThatPromisedAndProposesOnIt) {
 }
 
 TEST_F(OperationHome, ReplicasThatHaveNotPromisedDoNotCount) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_home_read(home_);
   const Record old = value_record(foreign(1), "old", 1);
   EXPECT_EQ(both(op, promised(old), holds(old, foreign(1))).kind, Step::Kind::wait);
@@ -96,32 +96,32 @@ TEST_F(OperationHome, ReplicasThatHaveNotPromisedDoNotCount) {
 }
 
 TEST_F(OperationHome, WithoutAPromisedMajorityItPrepares) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_home_read(home_);
   const Record old = value_record(foreign(1), "old", 1);
   Ballot newer_promise = home_;
   newer_promise.round += 2;
   op.on_reply(0, promised(old));
   op.on_reply(1, holds(old, newer_promise));
-  const Step prepare = op.on_no_reply(2);
+  const SeenStep prepare = op.on_no_reply(2);
   ASSERT_EQ(prepare.kind, Step::Kind::prepare);
   EXPECT_GT(prepare.ballot, newer_promise);
 }
 
 TEST_F(OperationHome, ARecordAboveTheIntervalMakesItPrepare) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_home_read(home_);
   const Record raised = value_record(foreign(8), "old", 1);
-  const Step prepare = both(op, promised(raised), promised(raised));
+  const SeenStep prepare = both(op, promised(raised), promised(raised));
   ASSERT_EQ(prepare.kind, Step::Kind::prepare);
   EXPECT_GT(prepare.ballot, raised.ballot);
 }
 
 TEST_F(OperationHome, ARecordOfTheIntervalItselfIsInReach) {
   const Record own = cached("old");
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_home_read(home_);
-  const Step accept = majority(op, promised(own));
+  const SeenStep accept = majority(op, promised(own));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.base, own.ballot);
 }
@@ -129,18 +129,18 @@ TEST_F(OperationHome, ARecordOfTheIntervalItselfIsInReach) {
 // ---- rule 11: failures ------------------------------------------------------------------------
 
 TEST_F(OperationHome, AnAgreedMismatchFailsTheCas) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_home_read(home_);
-  const Step end = majority(op, promised(value_record(foreign(1), "else", 1)));
+  const SeenStep end = majority(op, promised(value_record(foreign(1), "else", 1)));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::precondition_failed);
   EXPECT_FALSE(op.attempted());
 }
 
 TEST_F(OperationHome, AMismatchWithoutAgreementIsNoFailureYet) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_home_read(home_);
-  const Step next = both(op, promised(value_record(foreign(1), "else", 1)), promised_absent());
+  const SeenStep next = both(op, promised(value_record(foreign(1), "else", 1)), promised_absent());
   EXPECT_EQ(next.kind, Step::Kind::prepare);
 }
 
@@ -155,24 +155,24 @@ class OperationResolve : public OperationFixture {
   }
   /// The answer when `newest` is what the PREPARE finds.
   ErrorCode answer_for(const Record& newest) {
-    Operation op = operation(resolve(foreign(2), 6));
+    SeenOperation op = operation(resolve(foreign(2), 6));
     op.begin_prepare();
-    const Step identity =
+    const SeenStep identity =
         majority(op, newest.kind == RecordKind::absent ? absent(newest.ballot) : holds(newest));
     EXPECT_EQ(identity.kind, Step::Kind::accept);  // never an answer before it is chosen
     EXPECT_EQ(identity.record.operation, newest.operation);
     EXPECT_EQ(op.expire().error, ErrorCode::deadline_exceeded);  // which says nothing of it
     EXPECT_EQ(op.on_reply(0, accepted()).kind, Step::Kind::wait);
-    const Step end = op.on_reply(1, accepted());
+    const SeenStep end = op.on_reply(1, accepted());
     EXPECT_EQ(end.kind, Step::Kind::finish);
     return end.result.error;
   }
 };
 
 TEST_F(OperationResolve, PreparesAboveTheWindow) {
-  Operation op = operation(resolve(foreign(2), 6));
+  SeenOperation op = operation(resolve(foreign(2), 6));
   EXPECT_EQ(op.begin_prepare().ballot.round, 7U);
-  Operation late = operation(resolve(foreign(2), 6), 30);
+  SeenOperation late = operation(resolve(foreign(2), 6), 30);
   EXPECT_EQ(late.begin_prepare().ballot.round, 31U);
 }
 
@@ -203,11 +203,11 @@ TEST_F(OperationResolve, AnythingElseIsUnknown) {
 }
 
 TEST_F(OperationResolve, ASecondTryStillKnowsWhatTheFirstFound) {
-  Operation op = operation(resolve(foreign(2), 6));
+  SeenOperation op = operation(resolve(foreign(2), 6));
   op.begin_prepare();
-  const Step copy = majority(op, holds(value_record(foreign(1), "old", 1)));
+  const SeenStep copy = majority(op, holds(value_record(foreign(1), "old", 1)));
   prepare_after_refusal(op, foreign(9));
-  const Step again = both(op, holds(copy.record), absent());  // the copy reached one replica
+  const SeenStep again = both(op, holds(copy.record), absent());  // the copy reached one replica
   ASSERT_EQ(again.kind, Step::Kind::accept);
   EXPECT_EQ(majority(op, accepted()).result.error, ErrorCode::cancelled);
 }

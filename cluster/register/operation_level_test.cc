@@ -6,7 +6,7 @@ namespace {
 
 class OperationLevel : public OperationFixture {
  protected:
-  Operation of_level(OperationKind kind, Level level) {
+  SeenOperation of_level(OperationKind kind, Level level) {
     OperationRequest r = request(kind);
     r.level = level;
     return operation(std::move(r));
@@ -18,24 +18,24 @@ class OperationLevel : public OperationFixture {
 // ---- get, level all -----------------------------------------------------------------------------
 
 TEST_F(OperationLevel, AGetOfAllAnswersOnceAllAgree) {
-  Operation op = of_level(OperationKind::get, Level::all);
+  SeenOperation op = of_level(OperationKind::get, Level::all);
   op.begin_read();
   EXPECT_EQ(majority(op, holds(old_)).kind, Step::Kind::wait);
-  const Step end = op.on_reply(2, digest_of(old_));
+  const SeenStep end = op.on_reply(2, digest_of(old_));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_EQ(end.result.record.value.view(), "v");
 }
 
 TEST_F(OperationLevel, AGetOfAllBringsTheThirdUpToDate) {
-  Operation op = of_level(OperationKind::get, Level::all);
+  SeenOperation op = of_level(OperationKind::get, Level::all);
   op.begin_read();
   majority(op, holds(newer_));
   EXPECT_EQ(op.on_reply(2, holds(old_)).kind, Step::Kind::pause);
   EXPECT_EQ(op.on_timeout().kind, Step::Kind::read);
   majority(op, holds(newer_));
   EXPECT_EQ(op.on_reply(2, holds(old_)).kind, Step::Kind::prepare);
-  const Step copy = majority(op, holds(newer_));
+  const SeenStep copy = majority(op, holds(newer_));
   ASSERT_EQ(copy.kind, Step::Kind::accept);  // though a majority has it
   EXPECT_EQ(copy.record.value.view(), "w");
   EXPECT_EQ(majority(op, accepted()).kind, Step::Kind::wait);
@@ -43,20 +43,20 @@ TEST_F(OperationLevel, AGetOfAllBringsTheThirdUpToDate) {
 }
 
 TEST_F(OperationLevel, WithoutAnAnswerOfOneItSaysSoAndNothingElse) {
-  Operation op = of_level(OperationKind::get, Level::all);
+  SeenOperation op = of_level(OperationKind::get, Level::all);
   op.begin_read();
   majority(op, holds(old_));
   EXPECT_EQ(op.on_no_reply(2).kind, Step::Kind::pause);
   EXPECT_EQ(op.on_timeout().kind, Step::Kind::read);
   majority(op, holds(old_));
-  const Step end = op.on_no_reply(2);
+  const SeenStep end = op.on_no_reply(2);
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::not_all_agreed);
   EXPECT_FALSE(end.result.record.has_value());
 }
 
 TEST_F(OperationLevel, OneThatKeepsSilentIsWaitedForTwice) {
-  Operation op = of_level(OperationKind::get, Level::all);
+  SeenOperation op = of_level(OperationKind::get, Level::all);
   op.begin_read();
   majority(op, holds(old_));
   EXPECT_EQ(op.on_timeout().kind, Step::Kind::read);
@@ -66,7 +66,7 @@ TEST_F(OperationLevel, OneThatKeepsSilentIsWaitedForTwice) {
 
 TEST_F(OperationLevel, OneThatDoesNotTakeTheCopyLeavesItUnsaid) {
   for (const bool in_time : {true, false}) {
-    Operation op = of_level(OperationKind::get, Level::all);
+    SeenOperation op = of_level(OperationKind::get, Level::all);
     op.begin_read();
     for (int i = 0; i < 2; ++i) {
       if (i == 1) op.on_timeout();
@@ -87,7 +87,7 @@ TEST_F(OperationLevel, OneThatDoesNotTakeTheCopyLeavesItUnsaid) {
 // ---- writes, level all --------------------------------------------------------------------------
 
 TEST_F(OperationLevel, AWriteOfAllIsAnsweredOnceAllHaveIt) {
-  Operation op = of_level(OperationKind::put, Level::all);
+  SeenOperation op = of_level(OperationKind::put, Level::all);
   op.begin_prepare();
   EXPECT_EQ(majority(op, absent()).kind, Step::Kind::accept);
   EXPECT_EQ(majority(op, accepted()).kind, Step::Kind::wait);
@@ -97,7 +97,7 @@ TEST_F(OperationLevel, AWriteOfAllIsAnsweredOnceAllHaveIt) {
 TEST_F(OperationLevel, AppliedAndNotOnAllIsSaidSo) {
   const Ballot home{test_epoch, 4, test_self, 1, 0};
   for (int way = 0; way < 4; ++way) {
-    Operation op = of_level(OperationKind::put, Level::all);
+    SeenOperation op = of_level(OperationKind::put, Level::all);
     op.begin_home_accept(home, nullptr);
     EXPECT_EQ(majority(op, accepted()).kind, Step::Kind::wait);
     op.check_invariants();
@@ -112,7 +112,7 @@ TEST_F(OperationLevel, AppliedAndNotOnAllIsSaidSo) {
 }
 
 TEST_F(OperationLevel, WithoutAMajorityAWriteOfAllIsInDoubtLikeAnyOther) {
-  Operation op = of_level(OperationKind::put, Level::all);
+  SeenOperation op = of_level(OperationKind::put, Level::all);
   op.begin_prepare();
   majority(op, absent());
   op.on_reply(0, accepted());
@@ -123,7 +123,7 @@ TEST_F(OperationLevel, WithoutAMajorityAWriteOfAllIsInDoubtLikeAnyOther) {
 TEST_F(OperationLevel, AFailedCasNeedsAMajorityOnly) {
   OperationRequest r = cas("other", "new");
   r.level = Level::all;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   op.begin_prepare();
   EXPECT_EQ(majority(op, holds(old_)).result.error, ErrorCode::precondition_failed);
 }
@@ -131,20 +131,20 @@ TEST_F(OperationLevel, AFailedCasNeedsAMajorityOnly) {
 // ---- stale reads --------------------------------------------------------------------------------
 
 TEST_F(OperationLevel, AStaleReadAsksTheNearestAndAnswersAtOnce) {
-  Operation op = of_level(OperationKind::get, Level::stale_one);
-  const Step asks = op.begin_read();
+  SeenOperation op = of_level(OperationKind::get, Level::stale_one);
+  const SeenStep asks = op.begin_read();
   EXPECT_EQ(asks.kind, Step::Kind::read);
   EXPECT_TRUE(asks.nearest_only);
   EXPECT_TRUE(asks.want_values);
-  const Step end = op.on_reply(1, holds(old_));
+  const SeenStep end = op.on_reply(1, holds(old_));
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_EQ(end.result.record.value.view(), "v");
 }
 
 TEST_F(OperationLevel, IfTheNearestCannotWhoeverAnswersFirstWill) {
-  Operation op = of_level(OperationKind::get, Level::stale_one);
+  SeenOperation op = of_level(OperationKind::get, Level::stale_one);
   op.begin_read();
-  const Step all = op.on_reply(0, failed(ErrorCode::storage_corrupt));
+  const SeenStep all = op.on_reply(0, failed(ErrorCode::storage_corrupt));
   EXPECT_EQ(all.kind, Step::Kind::read);
   EXPECT_FALSE(all.nearest_only);
   EXPECT_EQ(op.on_no_reply(0).kind, Step::Kind::wait);
@@ -152,7 +152,7 @@ TEST_F(OperationLevel, IfTheNearestCannotWhoeverAnswersFirstWill) {
 }
 
 TEST_F(OperationLevel, AStaleReadThatNobodyAnswersGoesOnAsking) {
-  Operation op = of_level(OperationKind::get, Level::stale_one);
+  SeenOperation op = of_level(OperationKind::get, Level::stale_one);
   op.begin_read();
   EXPECT_EQ(op.on_timeout().kind, Step::Kind::read);
   op.on_no_reply(0);
@@ -167,13 +167,13 @@ TEST_F(OperationLevel, AStaleReadThatNobodyAnswersGoesOnAsking) {
 TEST_F(OperationLevel, ExistsAsksNobodyForTheValue) {
   OperationRequest r = request(OperationKind::get);
   r.wants_value = false;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   EXPECT_TRUE(op.begin_read().no_values);
-  const Step end = majority(op, digest_of(old_));
+  const SeenStep end = majority(op, digest_of(old_));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_EQ(end.result.record.operation, old_.operation);
-  Operation none = operation(request(OperationKind::get));
+  SeenOperation none = operation(request(OperationKind::get));
   none.begin_read();
   EXPECT_EQ(majority(none, absent()).result.error, ErrorCode::not_found);
 }

@@ -8,53 +8,53 @@ namespace {
 class OperationWrite : public OperationFixture {
  protected:
   /// The operation's first proposal, refused by a majority: in doubt from here. Returns its ballot.
-  static Ballot put_in_doubt(Operation& op) {
+  static Ballot put_in_doubt(SeenOperation& op) {
     EXPECT_EQ(op.begin_prepare().kind, Step::Kind::prepare);
-    const Step accept = majority(op, absent());
+    const SeenStep accept = majority(op, absent());
     EXPECT_EQ(accept.kind, Step::Kind::accept);
     EXPECT_TRUE(op.attempted());
     return accept.record.ballot;
   }
-  static Step prepare_again(Operation& op) { return prepare_after_refusal(op, foreign(9)); }
+  static SeenStep prepare_again(SeenOperation& op) { return prepare_after_refusal(op, foreign(9)); }
 };
 
 TEST_F(OperationWrite, PutPreparesAndProposesOnTheLargest) {
-  Operation op = operation(request(OperationKind::put));
-  const Step prepare = op.begin_prepare();
+  SeenOperation op = operation(request(OperationKind::put));
+  const SeenStep prepare = op.begin_prepare();
   ASSERT_EQ(prepare.kind, Step::Kind::prepare);
   const Record old = value_record(foreign(0, 3), "old", 1);
-  const Step accept = both(op, absent(), holds(old));
+  const SeenStep accept = both(op, absent(), holds(old));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.ballot, prepare.ballot);
   EXPECT_EQ(accept.record.base, old.ballot);
   EXPECT_EQ(accept.record.operation, operation_id(mine));
   EXPECT_EQ(accept.record.value.view(), "new");
   EXPECT_EQ(op.on_reply(0, accepted()).kind, Step::Kind::wait);  // rule 4: one is no majority
-  const Step end = op.on_reply(1, accepted());
+  const SeenStep end = op.on_reply(1, accepted());
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::ok);
   EXPECT_FALSE(end.result.fast_path);
 }
 
 TEST_F(OperationWrite, ABlindWriteAsksForNoValueUnlessItHasToBeCopied) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   EXPECT_FALSE(op.begin_prepare().want_values);
   ReplicaReply own = holds(value_record(foreign(0, 3), "new", mine));
   own.record.value = {};
   own.value_included = false;
-  const Step again = majority(op, own);
+  const SeenStep again = majority(op, own);
   ASSERT_EQ(again.kind, Step::Kind::prepare) << "another coordinator has proposed it";
   EXPECT_TRUE(again.want_values);
-  const Step accept = majority(op, holds(value_record(foreign(0, 3), "new", mine)));
+  const SeenStep accept = majority(op, holds(value_record(foreign(0, 3), "new", mine)));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.value.view(), "new");
   EXPECT_EQ(accept.record.operation, operation_id(mine));
 }
 
 TEST_F(OperationWrite, DeleteProposesATombstone) {
-  Operation op = operation(request(OperationKind::remove));
+  SeenOperation op = operation(request(OperationKind::remove));
   op.begin_prepare();
-  const Step accept = majority(op, holds(value_record(foreign(0, 3), "old", 1)));
+  const SeenStep accept = majority(op, holds(value_record(foreign(0, 3), "old", 1)));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.kind, RecordKind::tombstone);
   EXPECT_TRUE(accept.record.value.empty());
@@ -62,7 +62,7 @@ TEST_F(OperationWrite, DeleteProposesATombstone) {
 }
 
 TEST_F(OperationWrite, ARefusalNamesTheRoundToGoAbove) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_prepare();
   EXPECT_EQ(prepare_after_refusal(op, foreign(7)).ballot.round, 8U);
   ReplicaReply range_refusal = refused({});
@@ -72,8 +72,8 @@ TEST_F(OperationWrite, ARefusalNamesTheRoundToGoAbove) {
 }
 
 TEST_F(OperationWrite, ARefusalThatNamesTheOwnBallotAnswersADuplicateAndIsNoRefusal) {
-  Operation op = operation(request(OperationKind::put));
-  const Step prepare = op.begin_prepare();
+  SeenOperation op = operation(request(OperationKind::put));
+  const SeenStep prepare = op.begin_prepare();
   EXPECT_EQ(op.on_reply(0, refused(prepare.ballot)).kind, Step::Kind::wait);
   EXPECT_FALSE(op.settled(0));
   EXPECT_EQ(op.on_reply(0, absent()).kind, Step::Kind::wait);
@@ -81,7 +81,7 @@ TEST_F(OperationWrite, ARefusalThatNamesTheOwnBallotAnswersADuplicateAndIsNoRefu
 }
 
 TEST_F(OperationWrite, OneRefusalDoesNotStopAMajority) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_prepare();
   EXPECT_EQ(op.on_reply(2, refused(foreign(9))).kind, Step::Kind::wait);
   EXPECT_EQ(both(op, absent(), absent()).kind, Step::Kind::accept);
@@ -90,7 +90,7 @@ TEST_F(OperationWrite, OneRefusalDoesNotStopAMajority) {
 }
 
 TEST_F(OperationWrite, SilenceOfAMajorityIsNotAPromise) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_prepare();
   EXPECT_EQ(op.on_no_reply(0).kind, Step::Kind::wait);
   EXPECT_EQ(op.on_no_reply(1).kind, Step::Kind::pause);
@@ -100,28 +100,28 @@ TEST_F(OperationWrite, SilenceOfAMajorityIsNotAPromise) {
 // ---- CAS --------------------------------------------------------------------------------------
 
 TEST_F(OperationWrite, CasProposesIfTheLargestMatches) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_prepare();
   const Record old = value_record(foreign(0, 3), "old", 1);
-  const Step accept = majority(op, holds(old));
+  const SeenStep accept = majority(op, holds(old));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.value.view(), "new");
   EXPECT_EQ(accept.record.base, old.ballot);
 }
 
 TEST_F(OperationWrite, CasFailsAtOnceOnAnAgreedMismatchIfNothingWasSent) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_prepare();
-  const Step end = majority(op, holds(value_record(foreign(0, 3), "else", 1)));
+  const SeenStep end = majority(op, holds(value_record(foreign(0, 3), "else", 1)));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::precondition_failed);
   EXPECT_EQ(end.result.record.value.view(), "else");
 }
 
 TEST_F(OperationWrite, CasFailsOnAMismatchOnlyOnceThatIsChosen) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_prepare();
-  const Step identity = both(op, holds(value_record(foreign(0, 3), "else", 1)), absent());
+  const SeenStep identity = both(op, holds(value_record(foreign(0, 3), "else", 1)), absent());
   ASSERT_EQ(identity.kind, Step::Kind::accept);
   EXPECT_EQ(identity.record.operation, operation_id(1));
   EXPECT_FALSE(op.attempted());  // the copy of another's write is no attempt of ours
@@ -152,9 +152,9 @@ TEST_F(OperationWrite, ExpectationsMatchWhatTheySay) {
 TEST_F(OperationWrite, CasMayRemove) {
   OperationRequest r = cas("old", "");
   r.cas_removes = true;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   op.begin_prepare();
-  const Step accept = majority(op, holds(value_record(foreign(0, 3), "old", 1)));
+  const SeenStep accept = majority(op, holds(value_record(foreign(0, 3), "old", 1)));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.kind, RecordKind::tombstone);
 }
@@ -162,19 +162,19 @@ TEST_F(OperationWrite, CasMayRemove) {
 // ---- rule 12: in doubt ------------------------------------------------------------------------
 
 TEST_F(OperationWrite, InDoubtItPreparesAboveEveryAttempt) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   const Ballot first = put_in_doubt(op);
-  const Step timed_out = op.on_timeout();
+  const SeenStep timed_out = op.on_timeout();
   ASSERT_EQ(timed_out.kind, Step::Kind::prepare);
   EXPECT_GT(timed_out.ballot, first);
 }
 
 TEST_F(OperationWrite, MineIsAcceptedAgainAndIsOkOnlyOnceChosen) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   const Ballot first = put_in_doubt(op);
-  const Step prepare = prepare_again(op);
+  const SeenStep prepare = prepare_again(op);
   // Even if a majority holds it already, it must be chosen at the new ballot first.
-  const Step accept = majority(op, holds(value_record(first, "new", mine, Ballot{})));
+  const SeenStep accept = majority(op, holds(value_record(first, "new", mine, Ballot{})));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.ballot, prepare.ballot);
   EXPECT_EQ(accept.record.operation, operation_id(mine));
@@ -183,7 +183,7 @@ TEST_F(OperationWrite, MineIsAcceptedAgainAndIsOkOnlyOnceChosen) {
 }
 
 TEST_F(OperationWrite, AnotherCoordinatorsCopyOfMineIsMine) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   put_in_doubt(op);
   prepare_again(op);
   const Record copy = value_record(foreign(8), "new", mine);  // base unknown, newer than my attempt
@@ -192,23 +192,23 @@ TEST_F(OperationWrite, AnotherCoordinatorsCopyOfMineIsMine) {
 }
 
 TEST_F(OperationWrite, OlderThanMyFirstAttemptIsProposedOnAgain) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   put_in_doubt(op);
   prepare_again(op);
   const Record old = value_record(foreign(0, 3), "old", 1);
-  const Step accept = majority(op, holds(old));
+  const SeenStep accept = majority(op, holds(old));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.operation, operation_id(mine));
   EXPECT_EQ(accept.record.base, old.ballot);
 }
 
 TEST_F(OperationWrite, AFailureInDoubtNeedsTheMismatchChosenThoughItIsAgreed) {
-  Operation op = operation(cas("old", "new"));
+  SeenOperation op = operation(cas("old", "new"));
   op.begin_prepare();
   majority(op, holds(value_record(foreign(0, 3), "old", 1)));
   prepare_again(op);
   const Record mismatch = value_record(foreign(0, 4), "else", 2);  // older than my attempt
-  const Step identity = majority(op, holds(mismatch));
+  const SeenStep identity = majority(op, holds(mismatch));
   ASSERT_EQ(identity.kind, Step::Kind::accept);
   EXPECT_EQ(identity.record.operation, mismatch.operation);
   EXPECT_EQ(op.expire().error, ErrorCode::outcome_unknown);
@@ -216,39 +216,39 @@ TEST_F(OperationWrite, AFailureInDoubtNeedsTheMismatchChosenThoughItIsAgreed) {
 }
 
 TEST_F(OperationWrite, DerivedFromBeforeMyFirstAttemptMeansMineDied) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   put_in_doubt(op);
   prepare_again(op);
   const Record later = value_record(foreign(8), "later", 2, foreign(0, 2));
-  const Step accept = both(op, absent(), holds(later));
+  const SeenStep accept = both(op, absent(), holds(later));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.operation, operation_id(mine));
   EXPECT_EQ(accept.record.base, later.ballot);
 }
 
 TEST_F(OperationWrite, LaterWithAnUnknownBaseLeavesTheOutcomeUnknown) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   put_in_doubt(op);
   prepare_again(op);
-  const Step end = both(op, absent(), holds(value_record(foreign(8), "later", 2)));
+  const SeenStep end = both(op, absent(), holds(value_record(foreign(8), "later", 2)));
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::outcome_unknown);
 }
 
 TEST_F(OperationWrite, LaterAndDerivedFromMineOrLaterLeavesTheOutcomeUnknown) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   const Ballot first = put_in_doubt(op);
   prepare_again(op);
-  const Step end = both(op, absent(), holds(value_record(foreign(8), "later", 2, first)));
+  const SeenStep end = both(op, absent(), holds(value_record(foreign(8), "later", 2, first)));
   EXPECT_EQ(end.result.error, ErrorCode::outcome_unknown);
 }
 
 // The heart of the first counterexample: the attempt that counts is the first, not the last.
 TEST_F(OperationWrite, AReproposalDoesNotMoveTheFirstAttempt) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   const Ballot first = put_in_doubt(op);
   prepare_again(op);
-  const Step second = majority(op, absent());
+  const SeenStep second = majority(op, absent());
   ASSERT_EQ(second.kind, Step::Kind::accept);
   prepare_after_refusal(op, foreign(20));
   // Derived from between my two attempts, that is perhaps from my first.
@@ -259,28 +259,28 @@ TEST_F(OperationWrite, AReproposalDoesNotMoveTheFirstAttempt) {
 
 TEST_F(OperationWrite, AnIdentityCopyOfSomethingOlderStillShowsThatMineDied) {
   // A reader chose the blind write that was there before mine again, above my attempt.
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   put_in_doubt(op);
   prepare_again(op);
   const Record blind = value_record(foreign(0, 3), "old", 1);  // base unknown
-  const Step accept = both(op, holds(blind), holds(blind.identity_at(foreign(8))));
+  const SeenStep accept = both(op, holds(blind), holds(blind.identity_at(foreign(8))));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.operation, operation_id(mine));
 }
 
 TEST_F(OperationWrite, AnIdentityCopyOfAbsenceStillShowsThatMineDied) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   put_in_doubt(op);
   prepare_again(op);
   const Record copy = Record{}.identity_at(foreign(8));
   ASSERT_EQ(copy.kind, RecordKind::tombstone);
-  const Step accept = majority(op, holds(copy));
+  const SeenStep accept = majority(op, holds(copy));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.operation, operation_id(mine));
 }
 
 TEST_F(OperationWrite, PurgedSinceMyFirstAttemptLeavesTheOutcomeUnknown) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   const Ballot first = put_in_doubt(op);
   prepare_again(op);
   Ballot floor = first;
@@ -289,7 +289,7 @@ TEST_F(OperationWrite, PurgedSinceMyFirstAttemptLeavesTheOutcomeUnknown) {
 }
 
 TEST_F(OperationWrite, PurgedBeforeMyFirstAttemptIsOlder) {
-  Operation op = operation(request(OperationKind::put), 4);
+  SeenOperation op = operation(request(OperationKind::put), 4);
   const Ballot first = put_in_doubt(op);
   prepare_again(op);
   ASSERT_LT(foreign(2), first);
@@ -300,22 +300,23 @@ TEST_F(OperationWrite, PurgedBeforeMyFirstAttemptIsOlder) {
 // other has purged all of that.
 TEST_F(OperationWrite, ATombstoneBelowTheFloorSaysNothingOfMyFirstAttempt) {
   for (const bool tombstone_first : {true, false}) {
-    Operation op = operation(request(OperationKind::put), 4);
+    SeenOperation op = operation(request(OperationKind::put), 4);
     const Ballot first = put_in_doubt(op);
     prepare_again(op);
     const ReplicaReply old = holds(tombstone_record(foreign(2), 1, foreign(1)));
     ASSERT_LT(old.record.ballot, first);
     Ballot floor = first;
     ++floor.round;
-    const Step end = tombstone_first ? both(op, old, absent(floor)) : both(op, absent(floor), old);
+    const SeenStep end =
+        tombstone_first ? both(op, old, absent(floor)) : both(op, absent(floor), old);
     EXPECT_EQ(end.result.error, ErrorCode::outcome_unknown);
   }
 }
 
 TEST_F(OperationWrite, WhatIsBuiltOnAPurgedTombstoneIsDerivedFromTheFloor) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_prepare();
-  const Step accept = both(op, holds(tombstone_record(foreign(2), 1)), absent(foreign(4)));
+  const SeenStep accept = both(op, holds(tombstone_record(foreign(2), 1)), absent(foreign(4)));
   ASSERT_EQ(accept.kind, Step::Kind::accept);
   EXPECT_EQ(accept.record.base, foreign(4));
 }
@@ -325,15 +326,15 @@ TEST_F(OperationWrite, WhatIsBuiltOnAPurgedTombstoneIsDerivedFromTheFloor) {
 TEST_F(OperationWrite, AttemptsStayAboveTheWindowsLowEnd) {
   OperationRequest r = request(OperationKind::put);
   r.window.low = foreign(30);
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   EXPECT_EQ(op.begin_prepare().ballot.round, 31U);
 }
 
 TEST_F(OperationWrite, AStaleWindowIsNotApplied) {
   OperationRequest r = request(OperationKind::put);
   r.window.round_high = 5;
-  Operation op = operation(std::move(r), 5);
-  const Step end = op.begin_prepare();
+  SeenOperation op = operation(std::move(r), 5);
+  const SeenStep end = op.begin_prepare();
   ASSERT_EQ(end.kind, Step::Kind::finish);
   EXPECT_EQ(end.result.error, ErrorCode::window_stale);
   EXPECT_EQ(end.result.round_seen, 5U);
@@ -342,7 +343,7 @@ TEST_F(OperationWrite, AStaleWindowIsNotApplied) {
 TEST_F(OperationWrite, AWindowThatProvesTooLowBeforeAnythingIsSentIsStale) {
   OperationRequest r = request(OperationKind::put);
   r.window.round_high = 5;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   op.begin_prepare();
   majority(op, refused(foreign(5)));
   EXPECT_EQ(op.on_timeout().result.error, ErrorCode::window_stale);
@@ -351,14 +352,14 @@ TEST_F(OperationWrite, AWindowThatProvesTooLowBeforeAnythingIsSentIsStale) {
 TEST_F(OperationWrite, OutOfTheWindowAfterAnAttemptIsUnknown) {
   OperationRequest r = request(OperationKind::put);
   r.window.round_high = 5;
-  Operation op = operation(std::move(r));
+  SeenOperation op = operation(std::move(r));
   put_in_doubt(op);
   majority(op, refused(foreign(5)));
   EXPECT_EQ(op.on_timeout().result.error, ErrorCode::outcome_unknown);
 }
 
 TEST_F(OperationWrite, ExpiresUnknownOnceAnAttemptWasSent) {
-  Operation op = operation(request(OperationKind::put));
+  SeenOperation op = operation(request(OperationKind::put));
   op.begin_prepare();
   majority(op, absent());
   EXPECT_EQ(op.expire().error, ErrorCode::outcome_unknown);

@@ -72,7 +72,7 @@ RepairStep KeyRepair::compare() {
   }
   Answers answers(floor);
   for (std::size_t i = 0; i < replicas_.count; ++i) {
-    if ((answered_ & bit(i)) != 0) answers.add(replies_[i]);
+    if ((answered_ & bit(i)) != 0) answers.add(replies_[i].record);
   }
   if (answers.count() < replicas_.majority()) return finish(RepairOutcome::no_majority);
   const Record& newest = answers.newest();

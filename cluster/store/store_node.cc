@@ -90,7 +90,7 @@ Placement StoreNode::placement_in(RangeToken range) const {
   return cluster::placement_of(ring_, *found);
 }
 
-void StoreNode::submit(OperationRequest request, MonotonicTime deadline, ResultCallback done) {
+void StoreNode::submit(OperationRequest&& request, MonotonicTime deadline, ResultCallback&& done) {
   request.placement = placement_of(request.key);
   GREY_CHECK(shard_.holds(request.placement.range));
   const OperationHandle handle = next_handle_++;
@@ -109,7 +109,7 @@ std::optional<LoneRead> StoreNode::read_alone(const KeyName& key, bool wants_val
   return coordinator_.read_alone(range, seen->range, seen->key);
 }
 
-void StoreNode::finish(OperationHandle handle, OperationResult result) {
+void StoreNode::finish(OperationHandle handle, OperationResult&& result) {
   callbacks_.fetch(handle + 2);  // operations mostly end in the order in which they began
   prefetch_room(finished_->waiting);
   // The coordinator may not be entered again from here, and the callback may want to: defer it.
@@ -118,7 +118,7 @@ void StoreNode::finish(OperationHandle handle, OperationResult result) {
   executor_.post([finished = finished_] {
     finished->waiting.swap(finished->told);
     for (auto& [callback, outcome] : finished->told) {
-      std::exchange(callback, nullptr)(std::move(outcome));
+      std::exchange(callback, nullptr)(outcome);
     }
     finished->told.clear();
   });

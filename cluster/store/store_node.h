@@ -55,7 +55,7 @@ class StoreNode final : private CoordinatorEnvironment,
                         private RepairEnvironment,
                         private FenceEnvironment {
  public:
-  using ResultCallback = std::move_only_function<void(OperationResult)>;
+  using ResultCallback = std::move_only_function<void(const OperationResult&)>;
 
   /// `ring`, `engine`, `executor` and `peers` outlive the node.
   StoreNode(const StoreNodeOptions& options, const Ring& ring, transport::Executor& executor,
@@ -70,7 +70,7 @@ class StoreNode final : private CoordinatorEnvironment,
   Placement placement_of(const KeyName& key) const override;
   /// Runs an operation on a key of this shard; `done` is called exactly once, by `deadline`,
   /// perhaps from inside the call. The request's placement is filled in here.
-  void submit(OperationRequest request, MonotonicTime deadline, ResultCallback done);
+  void submit(OperationRequest&& request, MonotonicTime deadline, ResultCallback&& done);
 
   /// What a get of level majority finds, if this node's replica is the key's only one and has
   /// all that it takes in memory. Else nothing has happened, and submit() is the way.
@@ -152,7 +152,7 @@ class StoreNode final : private CoordinatorEnvironment,
   void send(NodeId to, const RequestId& id, const ReplicaRequest& request) override;
   void send_unhurried(NodeId to, const RequestId& id, const ReplicaRequest& request) override;
   void hurry(NodeId node) override { peers_.hurry(node); }
-  void finish(OperationHandle handle, OperationResult result) override;
+  void finish(OperationHandle handle, OperationResult&& result) override;
   std::optional<ReplicaReply> read_own(const ReplicaRequest& request) override {
     return replica_.read_at_once(request);
   }

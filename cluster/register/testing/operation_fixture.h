@@ -50,6 +50,38 @@ class TestBallots final : public BallotSource {
   std::uint64_t sequence_ = 0;
 };
 
+/// A step with what the operation held for it at that moment.
+struct SeenStep : Step {
+  Ballot ballot;           // prepare
+  Record record;           // accept
+  OperationResult result;  // finish
+};
+
+/// An operation whose steps can still be looked at when it has gone on.
+class SeenOperation : public Operation {
+ public:
+  using Operation::Operation;
+
+  SeenStep begin_read() { return see(Operation::begin_read()); }
+  SeenStep begin_prepare() { return see(Operation::begin_prepare()); }
+  SeenStep begin_home_accept(const Ballot& home, const Record* cached) {
+    return see(Operation::begin_home_accept(home, cached));
+  }
+  SeenStep begin_home_read(const Ballot& home) { return see(Operation::begin_home_read(home)); }
+  SeenStep on_reply(std::size_t replica, const ReplicaReply& reply) {
+    return see(Operation::on_reply(replica, reply));
+  }
+  SeenStep on_no_reply(std::size_t replica) { return see(Operation::on_no_reply(replica)); }
+  SeenStep on_timeout() { return see(Operation::on_timeout()); }
+
+ private:
+  SeenStep see(Step step) {
+    return {step, step.kind == Step::Kind::prepare ? ballot() : Ballot(),
+            step.kind == Step::Kind::accept ? record() : Record(),
+            step.kind == Step::Kind::finish ? take_result() : OperationResult()};
+  }
+};
+
 class OperationFixture : public ::testing::Test {
  protected:
   static constexpr std::uint64_t mine = 77;  // the operation under test
@@ -72,8 +104,8 @@ class OperationFixture : public ::testing::Test {
     r.expected.value = SharedBytes::copy_of(expected);
     return r;
   }
-  Operation operation(OperationRequest r, std::uint64_t round_seen = 0) {
-    Operation made(std::move(r), round_seen, ballots_);
+  SeenOperation operation(OperationRequest r, std::uint64_t round_seen = 0) {
+    SeenOperation made(std::move(r), round_seen, ballots_);
     made.set_turn(true);
     return made;
   }
@@ -123,23 +155,23 @@ class OperationFixture : public ::testing::Test {
   }
 
   /// Both of the first two replicas answer the same.
-  static Step majority(Operation& op, const ReplicaReply& r) { return both(op, r, r); }
-  static Step both(Operation& op, const ReplicaReply& first, const ReplicaReply& second) {
-    const Step step = op.on_reply(0, first);
+  static SeenStep majority(SeenOperation& op, const ReplicaReply& r) { return both(op, r, r); }
+  static SeenStep both(SeenOperation& op, const ReplicaReply& first, const ReplicaReply& second) {
+    const SeenStep step = op.on_reply(0, first);
     EXPECT_EQ(step.kind, Step::Kind::wait);
-    Step last = op.on_reply(1, second);
+    SeenStep last = op.on_reply(1, second);
     op.check_invariants();
     return last;
   }
   /// All acceptors refuse; the pause is over; the next PREPARE.
-  static Step prepare_after_refusal(Operation& op, const Ballot& promise) {
+  static SeenStep prepare_after_refusal(SeenOperation& op, const Ballot& promise) {
     EXPECT_EQ(majority(op, refused(promise)).kind, Step::Kind::pause);
-    Step step = op.on_timeout();
+    SeenStep step = op.on_timeout();
     EXPECT_EQ(step.kind, Step::Kind::prepare);
     return step;
   }
   /// The same of a get, up to the READ that comes before its next PREPARE.
-  static void read_after_refusal(Operation& op, const Ballot& promise) {
+  static void read_after_refusal(SeenOperation& op, const Ballot& promise) {
     EXPECT_EQ(majority(op, refused(promise)).kind, Step::Kind::pause);
     EXPECT_EQ(op.on_timeout().kind, Step::Kind::read);
   }

@@ -235,7 +235,7 @@ class ScriptedCluster {
       cluster_.sent_.push_back({self_, to, id, request, true});
     }
     void hurry(NodeId node) override { cluster_.hurried_.push_back(node); }
-    void finish(OperationHandle handle, OperationResult result) override {
+    void finish(OperationHandle handle, OperationResult&& result) override {
       EXPECT_TRUE(cluster_.results_.emplace(handle, std::move(result)).second);
     }
     bool reachable(NodeId node) const override {
