@@ -121,7 +121,8 @@ void ClientService::on_request(const rpc::IncomingRequest& request, rpc::Respond
     return;
   }
   operation.key.assign(request.tenant, key, token_of(request.tenant, key));
-  askers_.push_back({std::move(responder), executor_.now(), request.deadline});
+  shared_->askers.emplace(begun_ + arrived_.size(), std::move(responder), operation.kind,
+                          operation.wants_value, executor_.now(), request.deadline);
   if (arrived_.size() == fetched_together_max) return run_arrived();
   run_soon();
 }
@@ -138,29 +139,26 @@ void ClientService::run_soon() {
 void ClientService::run_arrived() {
   if (arrived_.empty()) return;
   store_.fetch(arrived_);
-  for (std::size_t i = 0; i < arrived_.size(); ++i) {
-    run(std::move(arrived_[i]), std::move(askers_[i]));
+  for (OperationRequest& operation : arrived_) {
+    const std::uint64_t asker = ++begun_;
+    router_.submit(std::move(operation), shared_->askers.at(asker).deadline,
+                   [shared = shared_, asker](const OperationResult& result) {
+                     shared->answer(asker, result);
+                   });
   }
   arrived_.clear();
-  askers_.clear();
 }
 
-void ClientService::Shared::note(OperationKind kind, const OperationResult& result, Duration took) {
-  figures.note(kind, result.error, took);
-  if (!result.stages) return;
-  figures.note_slow();
-  slow(kind, result.error, *result.stages);
-}
-
-void ClientService::run(OperationRequest&& operation, Asker&& asker) {
-  const OperationKind kind = operation.kind;
-  const bool wants_value = operation.wants_value;
-  router_.submit(std::move(operation), asker.deadline,
-                 [kind, wants_value, shared = shared_, &clock = executor_, began = asker.arrived,
-                  responder = std::move(asker.responder)](const OperationResult& result) mutable {
-                   shared->note(kind, result, clock.now() - began);
-                   answer_operation(kind, wants_value, result, shared->head, responder);
-                 });
+void ClientService::Shared::answer(std::uint64_t number, const OperationResult& result) {
+  askers.fetch(number + 2);  // operations mostly end in the order in which they began
+  const auto taken = askers.take(number);
+  Asker& asker = *taken;
+  figures.note(asker.kind, result.error, clock.now() - asker.arrived);
+  if (result.stages) {
+    figures.note_slow();
+    slow(asker.kind, result.error, *result.stages);
+  }
+  answer_operation(asker.kind, asker.wants_value, result, head, asker.responder);
 }
 
 void ClientService::answer_cluster_info(rpc::Responder& responder) const {

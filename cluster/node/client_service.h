@@ -12,6 +12,7 @@
 
 #include "cluster/node/operation_figures.h"
 #include "cluster/node/shard_router.h"
+#include "cluster/register/handle_table.h"
 #include "protocol/data_messages.h"
 #include "rpc/request_handler.h"
 #include "transport/executor.h"
@@ -31,7 +32,7 @@ class ClientService {
         executor_(executor),
         limits_(limits),
         server_version_(std::move(server_version)),
-        shared_(std::make_shared<Shared>(std::move(slow))) {}
+        shared_(std::make_shared<Shared>(executor, std::move(slow))) {}
 
   void on_request(const rpc::IncomingRequest& request, rpc::Responder responder);
   /// The operations that have come begin now. Nobody is answered from inside.
@@ -41,23 +42,25 @@ class ClientService {
   OperationFigures& figures() const noexcept { return shared_->figures; }
 
  private:
-  struct Shared {
-    explicit Shared(SlowSink sink) : slow(std::move(sink)) {}
-    void note(OperationKind kind, const OperationResult& result, Duration took);
-
-    OperationFigures figures;
-    SlowSink slow;
-    Bytes head;  // of the answer being given; only memory to be used again
-  };
-
   struct Asker {
     rpc::Responder responder;
+    OperationKind kind;
+    bool wants_value;
     MonotonicTime arrived;
     MonotonicTime deadline;
   };
+  struct Shared {
+    Shared(transport::Executor& loop, SlowSink sink) : clock(loop), slow(std::move(sink)) {}
+    void answer(std::uint64_t number, const OperationResult& result);
+
+    transport::Executor& clock;
+    OperationFigures figures;
+    SlowSink slow;
+    HandleTable<Asker> askers;  // here, so that a callback is small enough to need no heap
+    Bytes head;                 // of the answer being given; only memory to be used again
+  };
 
   void run_soon();
-  void run(OperationRequest&& operation, Asker&& asker);
   void answer_cluster_info(rpc::Responder& responder) const;
   void answer_status(bool with_ranges, rpc::Responder responder);
 
@@ -69,7 +72,7 @@ class ClientService {
   // Shared with answers under way, which may outlive the service.
   std::shared_ptr<Shared> shared_;
   std::vector<OperationRequest> arrived_;  // and not begun yet
-  std::vector<Asker> askers_;              // one for each
+  std::uint64_t begun_ = 0;  // so many; askers have their numbers in the order of arrival
   bool is_posted_ = false;
   const std::shared_ptr<char> alive_ = std::make_shared<char>();
 };
