@@ -354,11 +354,7 @@ bool Operation::lacks_value(const Record& newest) const {
   return newest.has_value() && newest.operation == request_.id && with_value(newest) == nullptr;
 }
 
-Step Operation::hurry() const {
-  Step step;
-  step.hurry = true;
-  return step;
-}
+Step Operation::hurry() const { return {.hurry = true}; }
 
 // A majority has answered, but not all of it with yes. Those that are silent could still decide the
 // round; another one can do without them. It must, if one has a disk that stalls: such a node is
