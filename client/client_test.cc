@@ -15,6 +15,7 @@
 #include <boost/asio/use_future.hpp>
 #include <optional>
 
+#include "client/testing/connected.h"
 #include "client/testing/fake_cluster.h"
 #include "protocol/node_status.h"
 
@@ -23,6 +24,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using boost::system::error_code;
+using client::testing::await_all_connected;
 using client::testing::Behaviour;
 using client::testing::FakeCluster;
 namespace asio = boost::asio;
@@ -77,19 +79,7 @@ class ClientTest : public ::testing::Test {
     ec = waiter.wait().error;
     return waiter.result;
   }
-  /// Waits until every node of the topology is connected.
-  void wait_for_all_connected() {
-    for (;;) {
-      Waiter<ClusterView> waiter(io);
-      client->async_cluster({}, waiter.handler());
-      waiter.wait();
-      ASSERT_FALSE(waiter.error) << waiter.error.message();
-      bool all = true;
-      for (const NodeView& node : waiter.result.nodes) all = all && node.connected;
-      if (all) return;
-      io.run_one_for(10ms);
-    }
-  }
+  void wait_for_all_connected() { ASSERT_FALSE(await_all_connected(*client, io)); }
   /// A key whose home is `node`.
   std::string key_at(NodeId node) {
     for (int i = 0;; ++i) {

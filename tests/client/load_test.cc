@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 
+#include "client/testing/connected.h"
 #include "tests/client/client_scene.h"
 
 namespace grey::testing {
@@ -12,6 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using boost::system::error_code;
+using client::testing::await_all_connected;
 using client::testing::Behaviour;
 namespace asio = boost::asio;
 
@@ -32,8 +34,9 @@ class ClientLoad : public ClientScene {
     client->async_put(key, std::move(value), written.handler());
     return written.wait(io).error;
   }
-  /// So many gets that the client knows how long they take.
+  /// So many gets that the client knows how long they take; and the next goes to the key's home.
   void warm_up(const std::string& key) {
+    ASSERT_FALSE(await_all_connected(*client, io));
     ASSERT_FALSE(put(key));
     error_code ec;
     for (int i = 0; i < 200; ++i) {
