@@ -1,7 +1,9 @@
 #include "bench/compare/run/own_network.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <sched.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -27,6 +29,22 @@ bool reaches_loopback() {
   return result == 0;
 }
 
+/// Asks the kernel itself, so that a refusal for no reason is not taken for a lack of privileges.
+bool is_privileged() {
+  bool may = false;
+  std::thread([&] {
+    const int present = ::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
+    may = ::setns(present, CLONE_NEWNET) == 0 && ::unshare(CLONE_NEWNET) == 0 &&
+          ::access("/proc/sys/net/ipv4/tcp_congestion_control", W_OK) == 0;
+    ::close(present);
+    const int socket = ::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), size = 1;
+    // Of those that take CAP_NET_ADMIN, a call that changes nothing else.
+    may = may && ::setsockopt(socket, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof size) == 0;
+    ::close(socket);
+  }).join();
+  return may;
+}
+
 TEST(OwnNetwork, OnlyBbrPaces) {
   EXPECT_TRUE(paces("bbr"));
   EXPECT_TRUE(paces("bbr2"));
@@ -37,7 +55,10 @@ TEST(OwnNetwork, OnlyBbrPaces) {
 TEST(OwnNetwork, HasLoopbackUnderRenoAndLeavesTheMachineAlone) {
   const std::string network = network_of_thread(), control = congestion_control();
   std::thread([&] {
-    const bool has_entered = enter_own_network().has_value();  // not everybody may
+    const bool must_enter = is_privileged();
+    const Status entered = enter_own_network();
+    const bool has_entered = entered.has_value();
+    EXPECT_TRUE(has_entered || !must_enter) << entered.error().detail;
     EXPECT_EQ(network_of_thread() != network, has_entered);
     EXPECT_EQ(congestion_control(), has_entered ? "reno" : control);
     EXPECT_TRUE(reaches_loopback());
