@@ -23,7 +23,6 @@ void LogFile::write(ByteView data, std::uint64_t at, WriteCallback done) {
   rest_ = data;
   rest_at_ = at;
   done_ = std::move(done);
-  loop_.note_disk_write();
   launch_rest();
 }
 

@@ -141,6 +141,8 @@ bool Loop::look_out(MonotonicTime due) {
   ring_->submit_and_poll();
   if (ring_->has_completions()) {
     ring_->collect_rest();
+    // Where much comes by itself, looking out would only make more and smaller turns of it.
+    if (ring_->completions() > 1) busy_poll_.was_in_vain();
     return true;
   }
   clock_.begin_callback();

@@ -62,9 +62,6 @@ class Loop {
   void defer(Resource& resource) { deferred_.push_back(&resource); }
   /// Has completions looked at once more before the loop sleeps.
   void poll_next() { poll_next_ = true; }
-  /// A synced write has been launched. It takes longer than a look, and a worker of the kernel
-  /// needs a processor for it: so it counts as a look in vain.
-  void note_disk_write() noexcept { busy_poll_.was_in_vain(); }
 
  private:
   explicit Loop(const Options& options) : options_(options), mailbox_(counters_) {}
