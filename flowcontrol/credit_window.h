@@ -9,8 +9,10 @@
 // - A sender never spends what was not granted, and refuses (bad_credit) a grant that goes back or
 //   that is so large that sums could wrap.
 // - A unit (a frame) of at most unit_bytes_max(window) bytes always gets its turn once everything
-//   before it was released, although grants are only due at half a window. Larger ones could wait
-//   for ever: cut them into chunks.
+//   before it was released, also with a peer that grants only at half a window, as the protocol
+//   allows. Larger ones could wait for ever: cut them into chunks.
+// - Less than an eighth of the window's bytes is released without a grant being due: what is
+//   withheld is lost to the sender's pipeline (ADR 0040).
 // Pure values; not thread-safe.
 #pragma once
 #include <algorithm>
@@ -78,7 +80,7 @@ class ReceiveWindow {
   Status on_received(std::uint64_t bytes);
   /// `messages` messages of `bytes` altogether are done with: handled, cancelled, expired, failed.
   void release(std::uint64_t bytes, std::uint64_t messages = 1) noexcept;
-  /// True if at least half of the window, in bytes or in messages, can be granted anew.
+  /// True if an eighth of the window's bytes, or half of its messages, can be granted anew.
   bool grant_due() const noexcept;
   /// Grants all that can be granted and returns the new cumulative totals to send.
   Credit grant() noexcept;
@@ -133,8 +135,8 @@ inline void ReceiveWindow::release(std::uint64_t bytes, std::uint64_t messages) 
 
 inline bool ReceiveWindow::grant_due() const noexcept {
   const Credit due = withheld();
-  const auto half = [](std::uint64_t whole) { return std::max<std::uint64_t>(1, whole / 2); };
-  return due.bytes >= half(window_.bytes) || due.messages >= half(window_.messages);
+  return due.bytes >= std::max<std::uint64_t>(1, window_.bytes / 8) ||
+         due.messages >= std::max<std::uint64_t>(1, window_.messages / 2);
 }
 
 }  // namespace grey::flowcontrol

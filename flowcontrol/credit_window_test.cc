@@ -62,18 +62,21 @@ TEST(ReceiveWindow, RefusesWhatIsBeyondTheGrantAndCountsNothing) {
   window.check_invariants();
 }
 
-TEST(ReceiveWindow, GrantIsDueAtHalfOfEither) {
-  ReceiveWindow by_bytes({100, 100});
+TEST(ReceiveWindow, GrantIsDueAtAnEighthOfTheBytesOrHalfOfTheMessages) {
+  ReceiveWindow by_bytes({400, 100});
   ASSERT_TRUE(by_bytes.on_received(50));
   EXPECT_FALSE(by_bytes.grant_due()) << "received is not yet released";
   by_bytes.release(49, 0);
   EXPECT_FALSE(by_bytes.grant_due());
   by_bytes.release(1);
   EXPECT_TRUE(by_bytes.grant_due());
-  EXPECT_EQ(by_bytes.grant(), (Credit{150, 101}));
+  EXPECT_EQ(by_bytes.grant(), (Credit{450, 101}));
   EXPECT_FALSE(by_bytes.grant_due());
 
-  ReceiveWindow by_messages({100, 2});
+  ReceiveWindow by_messages({100, 4});
+  ASSERT_TRUE(by_messages.on_received(1));
+  by_messages.release(1);
+  EXPECT_FALSE(by_messages.grant_due());
   ASSERT_TRUE(by_messages.on_received(1));
   by_messages.release(1);
   EXPECT_TRUE(by_messages.grant_due());

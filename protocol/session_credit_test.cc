@@ -74,7 +74,7 @@ TEST(Credit, PriorityPassesWhatIsQueuedAndNothingElse) {
   EXPECT_EQ(methods, (std::vector<std::uint32_t>{1, 2, 5, 6, 3, 4}));
 }
 
-TEST(Credit, GrantsAreDueAtHalfTheWindow) {
+TEST(Credit, GrantsAreDueAtHalfOfTheMessages) {
   SessionPair pair = with_window(1 << 20, 8);
   pair.handshake();
   for (int i = 0; i < 8; ++i) {
@@ -91,6 +91,26 @@ TEST(Credit, GrantsAreDueAtHalfTheWindow) {
   pair.run();
   EXPECT_EQ(pair.initiator.session.stats().credit_messages_available, 4u);
   EXPECT_EQ(pair.acceptor.session.stats().credit_messages_held, 4u);
+}
+
+// With grants at half, the answers came without the credit for the calls that follow them, and
+// sender and receiver took turns in place of working at the same time.
+TEST(Credit, CallsThatFillMostOfTheWindowNeverWaitForIt) {
+  constexpr std::size_t under_way = 13;
+  SessionPair pair = with_window(1 << 20, 1024);
+  pair.handshake();
+  const Bytes body = body_of(64 << 10);
+  auto& arrived = pair.acceptor.events.requests;
+  for (std::size_t sent = 1; sent <= 100; ++sent) {
+    ASSERT_TRUE(pair.initiator.session.send_request({}, {.head = body}, pair.at).has_value());
+    pair.run();
+    ASSERT_EQ(arrived.size(), sent);
+    if (sent < under_way) continue;
+    const auto& oldest = arrived[sent - under_way];
+    ASSERT_TRUE(pair.acceptor.session.send_response(oldest.reply_to, {}, {}, pair.at).has_value());
+    pair.acceptor.session.release(oldest.token, pair.at);
+    pair.run();
+  }
 }
 
 TEST(Credit, TheQueueIsBoundedAndSaysWhenThereIsRoom) {
@@ -331,8 +351,9 @@ TEST(Credit, IsConservedOverRandomTraffic) {
     EXPECT_EQ(pair.acceptor.events.failed_count, 0) << pair.acceptor.events.failure.message();
     EXPECT_EQ(pair.initiator.events.responses.size(), sent) << seed;
     const auto at_end = pair.initiator.session.stats();
-    // Less than half a window may be released and not granted yet.
-    EXPECT_GT(at_end.credit_bytes_available, initial.credit_bytes_available / 2 - 1);
+    // Less than an eighth of the bytes and half of the messages may be released and not granted
+    // yet.
+    EXPECT_GT(at_end.credit_bytes_available, initial.credit_bytes_available * 7 / 8);
     EXPECT_GE(at_end.credit_messages_available, initial.credit_messages_available / 2);
     EXPECT_EQ(at_end.reply_bytes_reserved, 0u);
     EXPECT_EQ(pair.acceptor.session.stats().credit_bytes_held, 0u);

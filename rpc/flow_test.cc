@@ -11,7 +11,7 @@ class Flow : public RpcTest {
   explicit Flow() { server_options.connection.budget = &budget; }
 
   // The client's window is what the server granted; all of it is back once nothing is under way.
-  // (Grants are due at half, so what is not yet granted anew is counted as released there.)
+  // (But for what is released and too little for a grant.)
   void expect_all_returned() {
     world.run_for(1s);
     EXPECT_EQ(handler.held.size(), 0u);
@@ -24,7 +24,7 @@ class Flow : public RpcTest {
       EXPECT_EQ(stats.credit_messages_held, 0u);
       EXPECT_EQ(stats.admitted_bytes, 0u);
       EXPECT_EQ(stats.requests_unanswered, 0u);
-      EXPECT_LT(stats.credit_bytes_withheld, std::max<std::uint64_t>(1, stats.window_bytes / 2));
+      EXPECT_LT(stats.credit_bytes_withheld, std::max<std::uint64_t>(1, stats.window_bytes / 8));
       EXPECT_LT(stats.credit_messages_withheld,
                 std::max<std::uint64_t>(1, stats.window_messages / 2));
     }
