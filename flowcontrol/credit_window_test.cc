@@ -92,10 +92,31 @@ TEST(ReceiveWindow, SmallestWindowWorks) {
   EXPECT_EQ(window.grant(), (Credit{2, 2}));
 }
 
+/// When a receiver grants.
+enum class Grants : std::uint8_t {
+  when_due,
+  at_half  // the latest that docs/protocol.md allows, and what peers before ADR 0040 do
+};
+
+class JoinedCreditWindows : public testing::TestWithParam<Grants> {
+ protected:
+  static bool grants_now(const ReceiveWindow& receiver) {
+    if (GetParam() == Grants::when_due) return receiver.grant_due();
+    const Credit withheld = receiver.withheld();
+    const Credit window = receiver.window();
+    return 2 * withheld.bytes >= window.bytes || 2 * withheld.messages >= window.messages;
+  }
+};
+
+INSTANTIATE_TEST_SUITE_P(Peers, JoinedCreditWindows,
+                         testing::Values(Grants::when_due, Grants::at_half), [](const auto& test) {
+                           return test.param == Grants::when_due ? "GrantWhenDue" : "GrantAtHalf";
+                         });
+
 // A sender and a receiver joined by an ordered pipe each way, driven at random: nothing honest is
 // ever refused, the receiver's load stays within its window, and no unit up to unit_bytes_max
 // starves once the receiver has caught up.
-TEST(CreditWindows, JoinedAtRandomStayWithinTheWindowAndNeverStall) {
+TEST_P(JoinedCreditWindows, AtRandomStayWithinTheWindowAndNeverStall) {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     Random random(seed);
     const Credit size{random.between(1, 1000), random.between(1, 20)};
@@ -124,7 +145,7 @@ TEST(CreditWindows, JoinedAtRandomStayWithinTheWindowAndNeverStall) {
           if (held.empty()) break;
           receiver.release(held.front());
           held.pop_front();
-          if (receiver.grant_due()) grants.push_back(receiver.grant());
+          if (grants_now(receiver)) grants.push_back(receiver.grant());
           break;
         case 3:
           if (grants.empty()) break;
@@ -143,7 +164,7 @@ TEST(CreditWindows, JoinedAtRandomStayWithinTheWindowAndNeverStall) {
       held.push_back(on_wire.front());
     }
     for (; !held.empty(); held.pop_front()) receiver.release(held.front());
-    if (receiver.grant_due()) grants.push_back(receiver.grant());
+    if (grants_now(receiver)) grants.push_back(receiver.grant());
     for (; !grants.empty(); grants.pop_front()) ASSERT_TRUE(sender.on_grant(grants.front()));
     EXPECT_TRUE(sender.can_send(unit_bytes_max(size.bytes))) << "seed " << seed;
   }
