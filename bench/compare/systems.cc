@@ -58,6 +58,11 @@ const std::vector<SystemKind>& system_kinds() {
        "Requests and responses over a data lane: session, credit, CRC-32, deadlines, a circuit "
        "breaker for each connection. Answered by a process of its own.",
        make_grey_echo, Built::servers},
+      {"grey-wide", "Grey's protocol, window of 4 MiB",
+       "The same with four times the window and the messages under way: as much as Linux lets a "
+       "socket's send buffer grow by default. No node grants more than 1 MiB, so this has no goal; "
+       "it tells what the window costs.",
+       make_grey_wide_window},
       {"uring", "io_uring transport", "Bytes over Grey's own transport, both ends.",
        make_uring_echo, Built::servers},
       {"asio", "Asio transport", "Bytes over Grey's transport on Boost.Asio (epoll), both ends.",

@@ -23,10 +23,11 @@ CallLoad::~CallLoad() {
 }
 
 rpc::Channel& CallLoad::open(const transport::Endpoint& endpoint, const ClientId& client,
-                             protocol::PeerRole role) {
+                             protocol::Lane lane) {
   rpc::ChannelOptions options;
   options.endpoint = endpoint;
-  options.session.self = role;
+  options.session.self = protocol::PeerRole::client;
+  options.session.lane = lane;
   options.session.client_id = client;
   options.random = system_random_bytes;
   channels_.push_back(

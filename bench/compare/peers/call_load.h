@@ -23,9 +23,9 @@ class CallLoad : private rpc::CallSink {
   Status run();
 
  protected:
-  /// To be called before run().
+  /// A client's channel. To be called before run().
   rpc::Channel& open(const transport::Endpoint& endpoint, const ClientId& client,
-                     protocol::PeerRole role);
+                     protocol::Lane lane);
   /// Makes the next call of a hand, with begin_call().
   virtual void ask(std::size_t hand) = 0;
   /// Null, or what is wrong with an answer that is ok.

@@ -27,6 +27,8 @@ std::unique_ptr<System> make_grey_2_shards(const Programs& programs);
 std::unique_ptr<System> make_grey_memory(const Programs& programs);
 /// Calls over a data lane, answered with what they brought, or with nothing.
 std::unique_ptr<System> make_grey_echo(const Programs& programs);
+/// The same with four times the window, and four times the calls to fill it.
+std::unique_ptr<System> make_grey_wide_window(const Programs& programs);
 /// Bytes over the transport seam.
 std::unique_ptr<System> make_uring_echo(const Programs& programs);
 std::unique_ptr<System> make_asio_echo(const Programs& programs);

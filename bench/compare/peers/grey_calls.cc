@@ -160,12 +160,11 @@ class StoreCalls final : public SessionLoad {
 
 class EchoCalls final : public CallLoad {
  public:
-  EchoCalls(std::uint16_t port, const Shape& shape, Meter& meter)
+  EchoCalls(std::uint16_t port, protocol::Lane lane, const Shape& shape, Meter& meter)
       : CallLoad(shape, meter), message_(Bytes(shape.value_bytes, 'm')) {
     msgpack::Writer(head_).bin_header(shape.value_bytes);
     for (int i = 0; i < shape.connections; ++i) {
-      channels_.push_back(&open({"127.0.0.1", port}, {1, static_cast<std::uint64_t>(i + 1)},
-                                protocol::PeerRole::client));
+      channels_.push_back(&open({"127.0.0.1", port}, {1, static_cast<std::uint64_t>(i + 1)}, lane));
     }
   }
 
@@ -202,8 +201,8 @@ Status drive_store(const cluster::Topology& topology, const Shape& shape, Versio
   return StoreCalls(*ring, shape, versions, meter).run();
 }
 
-Status drive_echo(std::uint16_t port, const Shape& shape, Meter& meter) {
-  return EchoCalls(port, shape, meter).run();
+Status drive_echo(std::uint16_t port, protocol::Lane lane, const Shape& shape, Meter& meter) {
+  return EchoCalls(port, lane, shape, meter).run();
 }
 
 }  // namespace grey::compare

@@ -17,7 +17,7 @@ using Versions = std::vector<OperationId>;
 Status drive_store(const cluster::Topology& topology, const Shape& shape, Versions& versions,
                    Meter& meter);
 
-/// Echoes, or messages that are only acknowledged, between nodes' ends of a data lane.
-Status drive_echo(std::uint16_t port, const Shape& shape, Meter& meter);
+/// Echoes, or messages that are only acknowledged, over a lane with the protocol's default limits.
+Status drive_echo(std::uint16_t port, protocol::Lane lane, const Shape& shape, Meter& meter);
 
 }  // namespace grey::compare

@@ -52,7 +52,20 @@ class GreyEcho final : public GreyServer {
  public:
   explicit GreyEcho(const Programs& programs) : GreyServer(programs, {"calls"}) {}
   Status drive(const Shape& shape, Meter& meter) override {
-    return drive_echo(port(), shape, meter);
+    return drive_echo(port(), protocol::Lane::data, shape, meter);
+  }
+};
+
+class GreyWideWindow final : public GreyServer {
+ public:
+  explicit GreyWideWindow(const Programs& programs) : GreyServer(programs, {"calls"}) {}
+  Status drive(const Shape& shape, Meter& meter) override {
+    constexpr auto times = protocol::default_lane_limits(protocol::Lane::bulk).credit_bytes /
+                           protocol::default_lane_limits(protocol::Lane::data).credit_bytes;
+    static_assert(times == 4, "the report's settings say so");
+    Shape deeper = shape;
+    deeper.depth *= static_cast<int>(times);
+    return drive_echo(port(), protocol::Lane::bulk, deeper, meter);
   }
 };
 
@@ -75,6 +88,9 @@ std::unique_ptr<System> make_grey_memory(const Programs& programs) {
 }
 std::unique_ptr<System> make_grey_echo(const Programs& programs) {
   return std::make_unique<GreyEcho>(programs);
+}
+std::unique_ptr<System> make_grey_wide_window(const Programs& programs) {
+  return std::make_unique<GreyWideWindow>(programs);
 }
 std::unique_ptr<System> make_uring_echo(const Programs& programs) {
   return std::make_unique<TransportEcho>(programs, "io_uring");
