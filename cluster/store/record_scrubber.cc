@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <span>
 #include <utility>
 
 #include "base/endian.h"
@@ -15,8 +16,10 @@ namespace {
 
 constexpr std::size_t scrubbed_page_entries = 256;
 constexpr std::size_t scrubbed_page_bytes = 256u << 10;
-/// What a page counts for however little it has: it wakes two threads and seeks in every table, and
-/// a pass has thousands that are empty.
+/// Each is a seek in every table. A pass has thousands, and to wake two threads for each, on cold
+/// caches, costs many times as much.
+constexpr std::size_t scrubbed_page_parts = 16;
+/// What a page counts for however little it has.
 constexpr std::uint64_t page_cost_bytes_min = 32u << 10;
 constexpr Duration pause_after_failed_page = std::chrono::seconds(10);
 /// It rests for so many times as long as a page has taken, at least.
@@ -74,30 +77,46 @@ void RecordScrubber::begin_pass() {
   next_page();
 }
 
-// Entries of a newer version are not faulty: somebody else can read them.
-RecordScrubber::Page RecordScrubber::check(const Part& part, const storage::ScanPage& found) {
+Result<RecordScrubber::Page> RecordScrubber::read_page(storage::BlockingReader& reader,
+                                                       const std::vector<Part>& parts) {
   Page page;
+  for (const Part& part : parts) {
+    const auto found = reader.scan(part.first, part.last, scrubbed_page_entries - page.entries,
+                                   scrubbed_page_bytes - page.bytes);
+    if (!found) return std::unexpected(found.error());
+    check(part, *found, page);
+    if (!page.next.empty()) break;
+    ++page.parts_done;
+    if (page.entries >= scrubbed_page_entries || page.bytes >= scrubbed_page_bytes) break;
+  }
+  return page;
+}
+
+// Entries of a newer version are not faulty: somebody else can read them.
+void RecordScrubber::check(const Part& part, const storage::ScanPage& found, Page& page) {
   for (const auto& [key, stored] : found.entries) {
     ++page.entries;
     page.bytes += key.size() + stored.size();
-    if (!storage::open_record(key, stored, std::numeric_limits<std::uint16_t>::max())) {
-      page.faulty.push_back(token_in(key));
-    }
+    if (storage::open_record(key, stored, std::numeric_limits<std::uint16_t>::max())) continue;
+    const std::uint64_t token = token_in(key);
+    page.faults.push_back(
+        {part.kind, part.kind == ScrubbedKind::range_state ? token : part.range, token});
   }
   if (found.more && !found.entries.empty()) page.next = found.entries.back().key + '\0';
   if (page.next >= part.last) page.next.clear();
-  return page;
 }
 
 void RecordScrubber::next_page() {
   page_began_ = executor_.now();
   auto page = std::make_shared<Page>();
+  const auto ahead =
+      std::span(parts_).subspan(part_, std::min(scrubbed_page_parts, parts_.size() - part_));
   engine_.run(
-      [page, part = parts_[part_]](storage::BlockingReader& reader) -> Result<Bytes> {
-        const auto found =
-            reader.scan(part.first, part.last, scrubbed_page_entries, scrubbed_page_bytes);
-        if (!found) return std::unexpected(found.error());
-        *page = check(part, *found);
+      [page, parts = std::vector(ahead.begin(), ahead.end())](
+          storage::BlockingReader& reader) -> Result<Bytes> {
+        Result<Page> read = read_page(reader, parts);
+        if (!read) return std::unexpected(read.error());
+        *page = *std::move(read);
         return Bytes();
       },
       [this, alive = std::weak_ptr(alive_), page](const Result<Bytes>& read) {
@@ -110,13 +129,9 @@ void RecordScrubber::next_page() {
 void RecordScrubber::on_page(const Page& page) {
   counters_.entries += page.entries;
   counters_.bytes += page.bytes;
-  const Part part = parts_[part_];
-  for (const std::uint64_t token : page.faulty) on_fault(part, token);
-  if (page.next.empty()) {
-    ++part_;
-  } else {
-    parts_[part_].first = page.next;
-  }
+  for (const Fault& fault : page.faults) on_fault(fault);
+  part_ += page.parts_done;
+  if (!page.next.empty()) parts_[part_].first = page.next;
   const MonotonicTime now = executor_.now();
   if (part_ == parts_.size()) {
     ++counters_.passes;
@@ -142,15 +157,15 @@ double RecordScrubber::share_done() const {
   return (static_cast<double>(part_) + std::min(1.0, of_part)) / static_cast<double>(parts_.size());
 }
 
-void RecordScrubber::on_fault(const Part& part, std::uint64_t token) {
-  const RangeToken range = part.kind == ScrubbedKind::range_state ? token : part.range;
+void RecordScrubber::on_fault(const Fault& fault) {
+  const auto [kind, range, token] = fault;
   if (!store_.shard().holds(range)) return;
-  ++counters_.findings[static_cast<std::size_t>(part.kind)];
-  say_("scrub: a stored " + std::string(scrubbed_kind_names[static_cast<std::size_t>(part.kind)]) +
+  ++counters_.findings[static_cast<std::size_t>(kind)];
+  say_("scrub: a stored " + std::string(scrubbed_kind_names[static_cast<std::size_t>(kind)]) +
        " fails its checksum (token " + std::to_string(token) + " in range " +
        std::to_string(range) + "): it is mended");
   Replica& replica = store_.replica();
-  switch (part.kind) {
+  switch (kind) {
     case ScrubbedKind::record:
     case ScrubbedKind::promise:
       return replica.report_fault(range, token);

@@ -64,18 +64,26 @@ class RecordScrubber {
     Bytes first;  // engine keys: [first, last)
     Bytes last;
   };
+  struct Fault {
+    ScrubbedKind kind;
+    RangeToken range;
+    std::uint64_t token;
+  };
+  /// What one job of a reader has seen: most parts have next to nothing, so it may span many.
   struct Page {
     std::uint64_t entries = 0;
     std::uint64_t bytes = 0;
-    std::vector<std::uint64_t> faulty;  // their tokens
-    Bytes next;                         // where to go on; empty: the part is done
+    std::vector<Fault> faults;
+    std::size_t parts_done = 0;
+    Bytes next;  // where to go on in the part behind those; empty: at its beginning
   };
-  static Page check(const Part& part, const storage::ScanPage& found);
+  static Result<Page> read_page(storage::BlockingReader& reader, const std::vector<Part>& parts);
+  static void check(const Part& part, const storage::ScanPage& found, Page& page);
 
   void begin_pass();
   void next_page();
   void on_page(const Page& page);
-  void on_fault(const Part& part, std::uint64_t token);
+  void on_fault(const Fault& fault);
   double share_done() const;
   void schedule(Duration delay, void (RecordScrubber::*step)());
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <optional>
 
 #include "cluster/register/record_codec.h"
@@ -32,7 +33,10 @@ class RecordScrubberTest : public ::testing::Test {
     std::optional<Status> opened;
     store_->open([&](Status status) { opened = std::move(status); });
     executor_.run_until([&] { return opened.has_value(); });
-    store_->replica().tell_of_faults([this](RangeToken, Token token) { faults_.push_back(token); });
+    store_->replica().tell_of_faults([this](RangeToken range, Token token) {
+      EXPECT_EQ(range, ring_.end_of(ring_.range_of(token)));
+      faults_.push_back(token);
+    });
     scrubber_ = std::make_unique<RecordScrubber>(
         *store_, executor_, engine_, [this](const std::string&) { ++lines_; },
         RecordScrubOptions{.interval = 1h, .first_after = 1min});
@@ -46,7 +50,7 @@ class RecordScrubberTest : public ::testing::Test {
   static Topology one_node() {
     Topology topology;
     topology.cluster_id = "test";
-    topology.virtual_nodes = 4;
+    topology.virtual_nodes = 64;
     topology.replication_factor = 1;
     topology.nodes.push_back({1, "10.0.0.1:1", "", ""});
     return topology;
@@ -106,8 +110,25 @@ TEST_F(RecordScrubberTest, WhatIsSoundIsReadOnceInAnInterval) {
 TEST_F(RecordScrubberTest, PagesWithNextToNothingArePacedToo) {
   const MonotonicTime first_page = executor_.now() + 1min;
   scrub_once();
-  constexpr int pages = 4 * 3;  // ranges, kinds
+  constexpr int pages = 64 * 3 / 16;  // ranges, kinds, parts of a page
   EXPECT_GE(executor_.now() - first_page, pages * 30ms);
+  EXPECT_LT(executor_.now() - first_page, 2 * pages * 30ms) << "they share pages";
+}
+
+// Pages end inside of ranges, and between them.
+TEST_F(RecordScrubberTest, EveryRecordIsSeenOnceWhereverItsPageEnds) {
+  constexpr int keys = 5000;
+  for (int i = 100; i < keys; ++i) accept(name(i));
+  std::vector<Token> rotten;
+  for (int i = 0; i < keys; ++i) {
+    ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name(i)), random_));
+    rotten.push_back(name(i).token);
+  }
+  scrub_once();
+  EXPECT_EQ(findings(ScrubbedKind::record), keys);
+  std::ranges::sort(rotten);
+  std::ranges::sort(faults_);
+  EXPECT_EQ(faults_, rotten);
 }
 
 TEST_F(RecordScrubberTest, AFaultyRecordIsFoundThoughItIsCached) {
