@@ -27,7 +27,8 @@ TEST(Vectors, EveryCaseGetsWhatTheFileSays) {
     // What this side writes is frozen too.
     ASSERT_EQ(outcome.sent.size(), one.at("receiver_sends").size());
     for (std::size_t i = 0; i < outcome.sent.size(); ++i) {
-      EXPECT_EQ(to_hex(outcome.sent[i]), one.at("receiver_sends")[i]) << one.at("name");
+      EXPECT_EQ(to_hex(outcome.sent[i]), one.at("receiver_sends")[i].get<std::string>())
+          << one.at("name");
     }
   }
   EXPECT_GT(rejected, 50);

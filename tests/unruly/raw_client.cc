@@ -104,7 +104,7 @@ bool RawClient::is_connected() {
 Status RawClient::get(const std::string& key, std::uint32_t reply_bytes_max) {
   Bytes head;
   protocol::encode_head(protocol::GetRequest{.key = key}, head);
-  return request(protocol::method::get, head, {}, reply_bytes_max);
+  return ask(protocol::method::get, head, {}, reply_bytes_max);
 }
 
 Status RawClient::put(const std::string& key, const SharedBytes& value) {
@@ -115,11 +115,11 @@ Status RawClient::put(const std::string& key, const SharedBytes& value) {
   put.value = value.view();
   Bytes head;
   protocol::encode_head(put, head);
-  return request(protocol::method::put, head, value, 64u << 10);
+  return ask(protocol::method::put, head, value, 64u << 10);
 }
 
-Status RawClient::request(std::uint32_t method, const Bytes& head, const SharedBytes& value,
-                          std::uint32_t reply_bytes_max) {
+Status RawClient::ask(std::uint32_t method, const Bytes& head, const SharedBytes& value,
+                      std::uint32_t reply_bytes_max) {
   protocol::RequestOptions options;
   options.method = method;
   options.deadline = clock_.now() + std::chrono::seconds(15);

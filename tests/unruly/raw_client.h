@@ -44,8 +44,8 @@ class RawClient final : private protocol::ClientEvents {
   RawClient(int socket, std::uint64_t number);
   protocol::Instant instant() const { return {clock_.now(), clock_.unix_time_ns()}; }
   bool shake_hands();
-  Status request(std::uint32_t method, const Bytes& head, const SharedBytes& value,
-                 std::uint32_t reply_bytes_max);
+  Status ask(std::uint32_t method, const Bytes& head, const SharedBytes& value,
+             std::uint32_t reply_bytes_max);
 
   void response(const protocol::ResponseView& response, std::uint64_t context,
                 const SharedBytes& chunked) override;

@@ -17,7 +17,7 @@ namespace {
 // Both ends of a connection over loopback that send one batch to and fro for ever.
 class PingPong {
  public:
-  explicit PingPong(Transport& loop, std::size_t size) : loop_(loop), size_(size) {
+  explicit PingPong(Transport& loop, std::size_t size) : size_(size) {
     listener_ = std::move(*loop.listen({"127.0.0.1", 0}, [this](std::unique_ptr<Stream> stream) {
       server_.begin(std::move(stream));
     }));
@@ -72,7 +72,6 @@ class PingPong {
     bool turn = false;
   };
 
-  Transport& loop_;
   const std::size_t size_;
   std::uint64_t rounds_ = 0;
   Side client_{*this};
