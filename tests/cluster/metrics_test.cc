@@ -126,11 +126,11 @@ class MetricExercises : public ::testing::Test {
   }
 
   /// Goes on with `exercise` until all of these rows have moved.
-  void move(const std::vector<std::string>& names, const std::function<void()>& exercise) {
+  void move(std::vector<std::string> names, const std::function<void()>& exercise) {
     for (const std::string& name : names) wanted_.erase(name);
     const auto moved = [&] {
-      return std::ranges::all_of(names,
-                                 [&](const auto& name) { return watcher_->has_moved(name); });
+      std::erase_if(names, [&](const auto& name) { return watcher_->has_moved(name); });
+      return names.empty();
     };
     EXPECT_TRUE(eventually(
         [&] {
@@ -139,7 +139,7 @@ class MetricExercises : public ::testing::Test {
           return moved();
         },
         patience))
-        << testing::PrintToString(names);
+        << "stood still: " << testing::PrintToString(names);
   }
   /// A row that stands still, and whose value is as it should be.
   void hold(const std::string& name, const std::function<bool(double)>& is_right) {
@@ -195,22 +195,32 @@ TEST_F(MetricExercises, EveryRowOfTheProcessMoves) {
   });
   ASSERT_TRUE(scene_.wait_until_whole());
 
+  // A merge is due after eight flushes. Large values stay in the journal, and would take gigabytes
+  // to bring those about; these fill memtables.
+  load::PutLoadOptions middling = scene_.load_options("middling/");
+  middling.value_bytes = 3u << 10;
+  middling.outstanding = 64;
+  load::PutLoad filling(client, middling);
+  filling.start();
+  move({"grey_storage_compaction_pending_bytes"}, [] {});
+  filling.stop();
+
+  constexpr int reads = 100;  // of large values
   load::PutLoadOptions large = scene_.load_options("large/");
   large.value_bytes = 256u << 10;
   load::PutLoad load(client, large);
   load.start();
-  move(
-      {"grey_storage_commit_queue_bytes", "grey_storage_memtable_bytes", "grey_storage_table_bytes",
-       "grey_storage_keys", "grey_storage_compaction_pending_bytes", "grey_peer_round_trip_seconds",
-       "grey_transport_received_bytes_total", "grey_transport_sent_bytes_total",
-       "grey_transport_receives_total", "grey_transport_sends_total",
-       "grey_transport_accepts_total", "grey_process_cpu_seconds_total",
-       "grey_process_resident_memory_bytes", "grey_process_virtual_memory_bytes",
-       "grey_process_open_fds", "grey_data_directory_free_bytes", "grey_admin_answers_total"},
-      [] {});
+  move({"grey_storage_commit_queue_bytes", "grey_storage_memtable_bytes",
+        "grey_storage_table_bytes", "grey_storage_keys", "grey_peer_round_trip_seconds",
+        "grey_transport_received_bytes_total", "grey_transport_sent_bytes_total",
+        "grey_transport_receives_total", "grey_transport_sends_total",
+        "grey_transport_accepts_total", "grey_process_cpu_seconds_total",
+        "grey_process_resident_memory_bytes", "grey_process_virtual_memory_bytes",
+        "grey_process_open_fds", "grey_data_directory_free_bytes", "grey_admin_answers_total"},
+       [] {});
+  EXPECT_TRUE(load.wait_for_more(reads, patience));
   load.stop();
   move({"grey_storage_reads_queued", "grey_storage_block_cache_bytes"}, [&] {
-    constexpr int reads = 100;
     std::atomic<int> outstanding{reads};
     for (int i = 0; i < reads; ++i) {
       client.async().async_get("large/" + std::to_string(i), {},
