@@ -34,6 +34,7 @@ void Totals::add_disks(const storage::MemoryDiskCounters& disks) {
   add_fault("commit_error", disks.commit_io_errors);
   add_fault("device_full", disks.commits_refused_full);
   add_fault("read_error", disks.read_io_errors);
+  add_fault("job_read_error", disks.job_read_io_errors);
   add_fault("bit_rot", disks.rotten_bits);
 }
 

@@ -317,6 +317,26 @@ TEST_F(ReplicaFaults, AKeyReadWronglyOnceIsReadAnew) {
   EXPECT_EQ(answer(read("k")).record.value.view(), "value");
 }
 
+// Promise and record are read one after the other, and either read may fail alone.
+TEST_F(ReplicaFaults, WhatCannotBeReadIsNeverTakenForAbsent) {
+  answer(accept("k", at(4), "value"));
+  answer(prepare("k", at(9)));
+  int answered = 0;
+  for (int i = 0; i < 200; ++i) {
+    reboot();
+    disk_.options().read_io_error_chance = 0.3;
+    disk_.options().cached_chance = 0.5;
+    EXPECT_FALSE(answer(accept("k", at(5))).granted);
+    const ReplicaReply seen = answer(read("k"));
+    disk_.options().read_io_error_chance = 0;
+    if (seen.error != ErrorCode::ok) continue;
+    ++answered;
+    ASSERT_EQ(seen.record.value.view(), "value");
+  }
+  EXPECT_GT(answered, 50);
+  EXPECT_GT(disk_.counters().job_read_io_errors, 50u);
+}
+
 TEST_F(ReplicaFaults, AFailedSyncIsFatalAndFollowedBySilence) {
   answer(accept("k", at(1)));
   disk_.options().sync_failure_chance = 1;

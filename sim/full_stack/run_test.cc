@@ -110,6 +110,7 @@ std::map<std::string, std::uint64_t> faults_of(const FullRunReport& run) {
       {"disks.commit_io_errors", run.disks.commit_io_errors},
       {"disks.commits_refused_full", run.disks.commits_refused_full},
       {"disks.read_io_errors", run.disks.read_io_errors},
+      {"disks.job_read_io_errors", run.disks.job_read_io_errors},
   };
 }
 

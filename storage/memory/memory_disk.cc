@@ -25,6 +25,7 @@ MemoryDiskCounters& MemoryDiskCounters::operator+=(const MemoryDiskCounters& oth
   reads += other.reads;
   slow_reads += other.slow_reads;
   read_io_errors += other.read_io_errors;
+  job_read_io_errors += other.job_read_io_errors;
   rotten_bits += other.rotten_bits;
   misdirected_writes += other.misdirected_writes;
   replacements += other.replacements;

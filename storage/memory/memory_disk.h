@@ -33,11 +33,11 @@ struct MemoryDiskOptions {
   Duration slow_read_min{0};
   Duration slow_read_max{0};
 
-  double commit_io_error_chance = 0;   // of each commit: storage_io, not applied
-  double commit_full_chance = 0;       // of each commit: storage_full, not applied
-  double sync_failure_chance = 0;      // of each sync: sync_failed, the engine is finished
-  double read_io_error_chance = 0;     // of each get or scan: storage_io
-  double bit_rot_chance = 0;           // of each value returned: one bit of it is flipped
+  double commit_io_error_chance = 0;  // of each commit: storage_io, not applied
+  double commit_full_chance = 0;      // of each commit: storage_full, not applied
+  double sync_failure_chance = 0;     // of each sync: sync_failed, the engine is finished
+  double read_io_error_chance = 0;    // of each get, scan and job, and each read in one: storage_io
+  double bit_rot_chance = 0;          // of each value returned: one bit of it is flipped
   double early_visibility_chance = 0;  // of each commit: reads see it before it is durable
   double cached_chance = 0;            // of each Engine::peek(): it finds its keys in memory
   std::size_t capacity_bytes = 0;  // commits that grow the data beyond it: storage_full; 0: none
@@ -55,6 +55,7 @@ struct MemoryDiskCounters {
   std::uint64_t reads = 0;
   std::uint64_t slow_reads = 0;
   std::uint64_t read_io_errors = 0;
+  std::uint64_t job_read_io_errors = 0;  // inside of a job or a peek, beside those
   std::uint64_t rotten_bits = 0;
   std::uint64_t misdirected_writes = 0;
   std::uint64_t replacements = 0;  // of all that it held

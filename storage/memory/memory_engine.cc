@@ -206,6 +206,7 @@ class MemoryEngine::JobReader final : public BlockingReader {
       : disk_(disk), at_(at), counters_(counters) {}
   Result<std::optional<Bytes>> get(ByteView key) override {
     ++counters_.gets;
+    if (fails()) return fail(ErrorCode::storage_io, "simulated EIO");
     const Bytes* found = disk_.map_.find(Bytes(key), at_);
     if (found == nullptr) return std::nullopt;
     Bytes value = *found;
@@ -214,6 +215,7 @@ class MemoryEngine::JobReader final : public BlockingReader {
   }
   Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
                         std::size_t bytes_max) override {
+    if (fails()) return fail(ErrorCode::storage_io, "simulated EIO");
     ScanPage page = disk_.map_.scan(Bytes(first), Bytes(last), entries_max, bytes_max, at_);
     for (auto& entry : page.entries) disk_.maybe_rot(entry.value);
     return page;
@@ -222,13 +224,22 @@ class MemoryEngine::JobReader final : public BlockingReader {
     std::vector<Peeked> peeked;
     for (const Bytes& key : keys) {
       const Bytes* found = disk_.map_.find(key, at_);
-      const bool is_large = found != nullptr && found->size() > value_bytes_max;
-      peeked.push_back(is_large ? Peeked() : Peeked{true, *get(key)});
+      Peeked& seen = peeked.emplace_back();
+      if (found != nullptr && found->size() > value_bytes_max) continue;
+      if (auto read = get(key)) seen = {true, *std::move(read)};
     }
     return peeked;
   }
 
  private:
+  // Half way through a job is where a failure can leave something half done.
+  bool fails() {
+    const double chance = disk_.options_.read_io_error_chance;
+    if (chance == 0 || !disk_.random_.chance(chance)) return false;
+    ++disk_.counters_.job_read_io_errors;
+    return true;
+  }
+
   MemoryDisk& disk_;
   const MemoryDisk::Sequence at_;
   EngineCounters& counters_;

@@ -247,6 +247,25 @@ TEST_F(MemoryEngineTest, ReadFaultsFire) {
   EXPECT_EQ(disk_.counters().rotten_bits, 2u);
 }
 
+TEST_F(MemoryEngineTest, ReadsFailInsideOfAJobToo) {
+  open();
+  commit(1);
+  executor_.run_until_idle();
+  const std::vector<Bytes> keys{"n1"};
+  engine_->run(
+      [&](BlockingReader& reader) -> Result<Bytes> {
+        EXPECT_EQ(**reader.get("n1"), "x");
+        disk_.options().read_io_error_chance = 1;
+        EXPECT_EQ(reader.get("n1").error().code, ErrorCode::storage_io);
+        EXPECT_EQ(reader.scan("", "", 1, 1).error().code, ErrorCode::storage_io);
+        EXPECT_FALSE(reader.peek(keys, 100).front().is_known);
+        return Bytes();
+      },
+      [](const Result<Bytes>& ended) { EXPECT_TRUE(ended); });
+  executor_.run_until_idle();
+  EXPECT_EQ(disk_.counters().job_read_io_errors, 3u);
+}
+
 TEST_F(MemoryEngineTest, AMisdirectedWriteCostsTwoValues) {
   open();
   commit(1);
