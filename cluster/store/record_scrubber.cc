@@ -83,6 +83,7 @@ Result<RecordScrubber::Page> RecordScrubber::read_page(storage::BlockingReader& 
   for (const Part& part : parts) {
     const auto found = reader.scan(part.first, part.last, scrubbed_page_entries - page.entries,
                                    scrubbed_page_bytes - page.bytes);
+    if (!found && page.parts_done > 0) break;  // what was seen is not to wait for that part
     if (!found) return std::unexpected(found.error());
     check(part, *found, page);
     if (!page.next.empty()) break;

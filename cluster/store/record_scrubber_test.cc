@@ -131,6 +131,22 @@ TEST_F(RecordScrubberTest, EveryRecordIsSeenOnceWhereverItsPageEnds) {
   EXPECT_EQ(faults_, rotten);
 }
 
+// A page whose scans all had to succeed would take 400 attempts here, and the pass ten hours.
+TEST_F(RecordScrubberTest, WhatWasSeenBeforeAScanFailedCounts) {
+  std::vector<Token> rotten;
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name(i)), random_));
+    rotten.push_back(name(i).token);
+  }
+  disk_.options().read_io_error_chance = 0.3;
+  const MonotonicTime began = executor_.now();
+  scrub_once();
+  EXPECT_LT(executor_.now() - began, 1h);
+  std::ranges::sort(rotten);
+  std::ranges::sort(faults_);
+  EXPECT_EQ(faults_, rotten);
+}
+
 TEST_F(RecordScrubberTest, AFaultyRecordIsFoundThoughItIsCached) {
   ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name(7)), random_));
   EXPECT_EQ(ask(name(7), ReadRequest{}).error, ErrorCode::ok) << "from memory";
