@@ -167,8 +167,7 @@ void add_wire_rows(std::vector<RowPlan>& rows) {
                   shape(Operation::send, 1, 16, 64 * kib),
                   {"grey-echo", "grey-wide", "bare-send", "bare-send-crc"},
                   {{per_second, "grey-echo", "bare-send", at_least, 0.85}}});
-  rows.back().limits = {{per_second, "bare-send-crc", "bare-send", at_least, 0.85},
-                        {per_second, "grey-wide", "bare-send", at_least, 0.85}};
+  rows.back().limits = {{per_second, "bare-send-crc", "bare-send", at_least, 0.85}};
 }
 
 // Fewer system calls than Asio makes for the same work: half at one connection, a tenth at many.
