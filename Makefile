@@ -1,7 +1,7 @@
 # Grey: the commands a person types. `make` alone explains them. The real build is CMake's
 # (CMakePresets.json); this file only spares you the flags.
 .DEFAULT_GOAL := help
-.PHONY: help deps build pgo demo install uninstall docs test asan tsan clang asio bench instructions compare fuzz format \
+.PHONY: help deps build pgo demo install uninstall docs test asan tsan clang coverage asio bench instructions compare fuzz format \
   format-check lint model determinism clean
 
 JOBS ?= $(shell nproc)
@@ -44,6 +44,7 @@ help:
 	@echo '  make asan tsan     the tests under AddressSanitizer+UBSan, under ThreadSanitizer'
 	@echo '  make asio          the tests on Boost.Asio instead of io_uring'
 	@echo '  make clang         the tests built by clang-19'
+	@echo '  make coverage      the tests, and then what of the product none of them has run'
 	@echo '  make bench         benchmarks'
 	@echo '  make instructions  what a put and a get cost, counted, against what was committed'
 	@echo '  make compare       Grey beside etcd, Redis, gRPC and the limits (docs/performance.md)'
@@ -110,6 +111,15 @@ clang:
 	@tools/install-deps.sh build test fuzz
 	@$(call compile,$@)
 	@$(call ctest,$@)
+
+# %c: counted in the file itself, since tests kill their nodes. The build runs programs, too.
+coverage: export LLVM_PROFILE_FILE = $(CURDIR)/build/coverage/counts/%m%c.profraw
+coverage:
+	@tools/install-deps.sh build test fuzz
+	@$(call compile,$@)
+	@rm -rf build/coverage/counts
+	@$(call ctest,$@)
+	@tools/coverage.py build/coverage
 
 bench: PRESET = release
 bench: build
