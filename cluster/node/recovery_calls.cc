@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "cluster/node/peer_messages.h"
-#include "protocol/msgpack_writer.h"
+#include "protocol/messages.h"
 
 namespace grey::cluster {
 
@@ -11,8 +11,6 @@ namespace {
 
 /// A page of many records, from a disk that others use, too.
 constexpr Duration answer_timeout = std::chrono::seconds(30);
-constexpr std::size_t copy_overhead_bytes = 8192;  // of the last record's name and head, too
-constexpr std::size_t record_overhead_bytes = 2 * msgpack::header_bytes_max;
 
 }  // namespace
 
@@ -33,7 +31,7 @@ void RecoveryCalls::call(NodeId to, std::uint32_t method, const Bytes& body,
 void RecoveryCalls::ask(NodeId to, const RoundRequest& request, Answered<RoundReply> done) {
   Bytes body;
   encode(request, body);
-  call(to, peer_method::round, body, copy_overhead_bytes,
+  call(to, peer_method::round, body, protocol::limit::reply_bytes_min,
        [done = std::move(done)](Result<ByteView> answer) mutable {
          done(answer ? decode_round_reply(*answer) : std::unexpected(std::move(answer.error())));
        });
@@ -42,9 +40,7 @@ void RecoveryCalls::ask(NodeId to, const RoundRequest& request, Answered<RoundRe
 void RecoveryCalls::ask(NodeId to, const CopyRequest& request, Answered<CopyReply> done) {
   Bytes body;
   encode(request, body);
-  constexpr std::size_t overhead = copy_limit::records * record_overhead_bytes;
-  call(to, peer_method::copy, body,
-       value_bytes_max_ + copy_limit::bytes + overhead + copy_overhead_bytes,
+  call(to, peer_method::copy, body, copy_reply_bytes_max(value_bytes_max_),
        [done = std::move(done)](Result<ByteView> answer) mutable {
          done(answer ? decode_copy_reply(*answer) : std::unexpected(std::move(answer.error())));
        });

@@ -18,8 +18,18 @@ using msgpack::Writer;
 // ROUND:  [[epoch, range]]
 //   reply [[round, incarnation]]
 // COPY:   [[epoch, range, first, last, after, up to, lives, known]]
-//   reply [[purge floor, [[name, record]…], stopped at or nil, missing]]
+//   reply [[purge floor, [[name, record, its rest if any]…], stopped at or nil, missing]]
 // Lives and marks are packed into binaries of 12 and 8 bytes each; a ballot is one of 36 bytes.
+constexpr std::size_t marks_bytes_max = copy_limit::known * sizeof(RecordMark);
+/// Of an answer with one record, all but the value: two names, the marks, and generously all heads.
+constexpr std::size_t lone_overhead_bytes =
+    2 * protocol::limit::full_name_bytes + marks_bytes_max + 1024;
+static_assert(protocol::limit::envelope_head_bytes + lone_overhead_bytes +
+                      protocol::limit::value_bytes <=
+                  protocol::limit::message_bytes,
+              "or the range of such a value could never be recovered");
+/// No envelope has a longer binary, but the record of the largest value is longer.
+constexpr std::size_t part_bytes_max = msgpack::Limits().bin_bytes_max;
 constexpr std::size_t life_bytes = 12;
 /// Nobody could outbid a higher one (peer_round_end in cluster/node).
 constexpr std::uint64_t round_max = ~std::uint64_t{0} >> 1;
@@ -134,7 +144,7 @@ Result<CopyRequest> decode_copy_request(ByteView bytes) {
   request.span.after = Bytes(in.read_bin(protocol::limit::full_name_bytes));
   request.span.up_to = Bytes(in.read_bin(protocol::limit::full_name_bytes));
   const ByteView lives = in.read_bin(copy_limit::lives * life_bytes);
-  const ByteView known = in.read_bin(2 * copy_limit::known * sizeof(RecordMark));
+  const ByteView known = in.read_bin(marks_bytes_max);
   if (request.span.tokens.first > request.span.tokens.last) in.reject();
   if (lives.size() % life_bytes != 0 || known.size() % sizeof(RecordMark) != 0) in.reject();
   if (!body.end()) return fail(ErrorCode::bad_request, "malformed COPY");
@@ -144,6 +154,13 @@ Result<CopyRequest> decode_copy_request(ByteView bytes) {
   }
   request.known = take_marks(known);
   return request;
+}
+
+std::size_t copy_reply_bytes_max(std::size_t value_bytes_max) noexcept {
+  constexpr std::size_t record_overhead_bytes = 1 + 2 * msgpack::header_bytes_max;
+  // The sum, though one of the two would do: earlier versions send a large record behind others.
+  return lone_overhead_bytes + value_bytes_max + copy_limit::bytes +
+         copy_limit::records * record_overhead_bytes;
 }
 
 void encode(const CopyReply& reply, Bytes& out) {
@@ -157,7 +174,13 @@ void encode(const CopyReply& reply, Bytes& out) {
   append_ballot(floor, reply.purge_floor);
   writer.array(1).array(4).bin(floor).array(reply.records.size());
   for (const CopiedRecord& record : reply.records) {
-    writer.array(2).bin(record.key.packed).bin(record.stored);
+    const ByteView stored = record.stored;
+    if (stored.size() <= part_bytes_max) {
+      writer.array(2).bin(record.key.packed).bin(stored);
+    } else {
+      writer.array(3).bin(record.key.packed).bin(stored.substr(0, part_bytes_max));
+      writer.bin(stored.substr(part_bytes_max));
+    }
   }
   if (reply.stopped_at) {
     writer.bin(reply.stopped_at->name);
@@ -178,15 +201,18 @@ Result<CopyReply> decode_copy_reply(ByteView bytes) {
     const std::uint32_t fields = in.read_array_at_least(2);
     CopiedRecord record;
     record.key = read_name(in);
-    record.stored = Bytes(in.read_bin());
-    in.skip_rest(fields, 2);
+    const ByteView first = in.read_bin();
+    const ByteView rest = fields > 2 ? in.read_bin() : ByteView();
+    record.stored.reserve(first.size() + rest.size());
+    record.stored.append(first).append(rest);
+    in.skip_rest(fields, 3);
     reply.records.push_back(std::move(record));
   }
   if (!in.try_nil()) {
     KeyName name = read_name(in);
     reply.stopped_at = RecordPlace{name.token, Bytes(name.packed)};
   }
-  const ByteView missing = in.read_bin(2 * copy_limit::known * sizeof(RecordMark));
+  const ByteView missing = in.read_bin(marks_bytes_max);
   if (missing.size() % sizeof(RecordMark) != 0) in.reject();
   if (!body.end()) return fail(ErrorCode::bad_envelope, "malformed answer to COPY");
   reply.missing = take_marks(missing);

@@ -13,12 +13,14 @@
 namespace grey::cluster {
 
 namespace copy_limit {
-/// Records that the asking side names as known in one request.
-inline constexpr std::size_t known = 3'600;
+/// Records of its own that the asking side takes into one page.
+inline constexpr std::size_t own = 3'600;
 inline constexpr std::size_t lives = 1'024;  // nodes of a topology
-/// Records in an answer, and their bytes; one is always let in, however large.
+/// Records in an answer, and their bytes with their names. A record that has more comes alone.
 inline constexpr std::size_t records = 2'000;
 inline constexpr std::size_t bytes = 1u << 20;
+/// Records that a request names as known: its own, and what one other replica has sent.
+inline constexpr std::size_t known = own + records;
 }  // namespace copy_limit
 
 /// One life of a node, which ballots name. Once the next one has begun, whatever the last one has
@@ -67,6 +69,9 @@ struct CopyReply {
   std::vector<RecordMark> missing;
   std::optional<RecordPlace> stopped_at;  // as in RecordPage
 };
+
+/// No encoded CopyReply is longer where no value is longer than `value_bytes_max`.
+std::size_t copy_reply_bytes_max(std::size_t value_bytes_max) noexcept;
 
 // Decoders fail with bad_request (requests) or bad_envelope (replies) for whatever is not well
 // formed or beyond the limits, before they take memory for it.

@@ -165,8 +165,11 @@ void RangeRecovery::ask_for_copies(std::size_t peer) {
       peer == others_.size() || (peer == 1 && bugs_.has(PlantedBug::recovers_from_one_replica));
   if (is_last) return restore();
   const NodeId node = others_[peer];
+  if (known_.size() > copy_limit::known) shorten_page();
   CopyRequest request{store_.ring().topology().epoch, range_, page_, lives_, {}};
-  for (const KnownRecord& known : known_) request.known.push_back(known.mark);
+  for (const KnownRecord& known : known_) {
+    if (page_.contains(known.key.token, known.key.packed)) request.known.push_back(known.mark);
+  }
   peers_.ask(node, request, guarded([this, node, peer](Result<CopyReply> reply) {
                if (!reply) {
                  return finish(Failure{
@@ -177,6 +180,16 @@ void RangeRecovery::ask_for_copies(std::size_t peer) {
                take_copy(*std::move(reply));
                ask_for_copies(peer + 1);
              }));
+}
+
+// More than three replicas that differ may have sent more than a request can name.
+void RangeRecovery::shorten_page() {
+  std::vector<RecordPlace> places;
+  places.reserve(known_.size());
+  for (const KnownRecord& known : known_) places.push_back(place_of(known.key));
+  const auto last = places.begin() + copy_limit::own;  // leaves room for all records of that key
+  std::ranges::nth_element(places, last);
+  if (page_.contains(last->token, last->name)) page_ = page_.until(*last);
 }
 
 void RangeRecovery::take_copy(CopyReply reply) {
@@ -215,11 +228,11 @@ void RangeRecovery::restore() {
       const bool sent = at >= answers_[i].known_before && at < sent_up_to;
       if (asked || sent) holders |= static_cast<std::uint16_t>(1u << i);
     }
-    found[{known.key.token, Bytes(known.key.packed)}].holders |= holders;
+    found[place_of(known.key)].holders |= holders;
   }
   // Nobody may have a record of these: then there never was one that counts.
   for (const KeyName& key : std::exchange(faulty_, {})) {
-    found[{key.token, Bytes(key.packed)}].is_faulty = true;
+    found[place_of(key)].is_faulty = true;
   }
   // Of each key the newest only: whatever is stored may give it its vote back.
   for (CopiedRecord& copied : std::exchange(copied_, {})) {
@@ -230,7 +243,7 @@ void RangeRecovery::restore() {
     if (store_.placement_of(copied.key).range != range_) {
       return finish(Failure{{ErrorCode::bad_envelope, "a record of another range"}, 0});
     }
-    Record& kept = found.at({copied.key.token, Bytes(copied.key.packed)}).newest;
+    Record& kept = found.at(place_of(copied.key)).newest;
     if (record->ballot > kept.ballot) kept = *std::move(record);
   }
   awaited_ = 1;  // until all have been handed over

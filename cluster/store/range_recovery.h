@@ -67,8 +67,6 @@ class RangeRecovery {
 
   void start(Done done);
 
-  RangeToken range() const noexcept { return range_; }
-  const std::optional<Span>& part() const noexcept { return part_; }
   /// Of the range's tokens, those that are still to be copied.
   std::uint64_t tokens_left() const noexcept;
 
@@ -90,6 +88,7 @@ class RangeRecovery {
   void make_fence();
   void next_page();
   void ask_for_copies(std::size_t peer);
+  void shorten_page();
   void take_copy(CopyReply reply);
   /// The largest purge floor of those who have no record of the key: what is older was removed.
   Ballot removed_up_to(std::uint16_t holders) const;

@@ -47,7 +47,7 @@ Result<std::optional<RecordPlace>> for_each_record(storage::BlockingReader& read
       bytes += stored.size();
       const bool goes_on = visit(*name, key, stored) && bytes < read_bytes_max;
       const bool is_last = i + 1 == page->entries.size() && !page->more;
-      if (!goes_on && !is_last) return RecordPlace{name->token, Bytes(name->packed)};
+      if (!goes_on && !is_last) return place_of(*name);
     }
     if (!page->more || page->entries.empty()) return std::nullopt;
     first = page->entries.back().key + '\0';
@@ -94,7 +94,7 @@ Result<OwnPage> list_own(storage::BlockingReader& reader, const RecordSpan& span
         } else {
           page.faulty.push_back(name);
         }
-        return page.known.size() + page.faulty.size() < copy_limit::known;
+        return page.known.size() + page.faulty.size() < copy_limit::own;
       });
   if (!stopped_at) return std::unexpected(stopped_at.error());
   page.stopped_at = *std::move(stopped_at);
@@ -122,6 +122,7 @@ Result<CopyReply> copy_records(storage::BlockingReader& reader, const CopyReques
   std::unordered_set<RecordMark> met;
   CopyReply reply;
   std::size_t bytes = 0;
+  bool has_no_room = false;
   auto stopped_at = for_each_record(
       reader, request.span, [&](const KeyName& name, ByteView key, ByteView stored) {
         if (!storage::open_record(key, stored, record_version_max)) {
@@ -133,12 +134,14 @@ Result<CopyReply> copy_records(storage::BlockingReader& reader, const CopyReques
           return true;
         }
         bytes += name.packed.size() + stored.size();
+        has_no_room = bytes > copy_limit::bytes && !reply.records.empty();
+        if (has_no_room) return false;
         reply.records.push_back({name, Bytes(stored)});
         return bytes < copy_limit::bytes && reply.records.size() < copy_limit::records;
       });
   if (!stopped_at) return std::unexpected(stopped_at.error());
   if (faulty) return fail(ErrorCode::storage_corrupt, "a record here cannot be read either");
-  reply.stopped_at = *std::move(stopped_at);
+  reply.stopped_at = has_no_room ? place_of(reply.records.back().key) : *std::move(stopped_at);
   std::ranges::copy_if(request.known, std::back_inserter(reply.missing),
                        [&met](RecordMark mark) { return !met.contains(mark); });
   return reply;

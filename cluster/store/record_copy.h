@@ -10,11 +10,13 @@
 
 namespace grey::cluster {
 
-/// What the replica has of a span, up to copy_limit::known records.
+inline RecordPlace place_of(const KeyName& key) { return {key.token, Bytes(key.packed)}; }
+
 struct KnownRecord {
   RecordMark mark = 0;
   KeyName key;
 };
+/// What the replica has of a span, up to copy_limit::own records.
 struct OwnPage {
   std::vector<KnownRecord> known;
   std::vector<KeyName> faulty;  // keys whose record or promise cannot be read

@@ -10,6 +10,8 @@ namespace {
 
 class Rebuild : public ::testing::Test {
  protected:
+  explicit Rebuild(const std::string& extra_config = "")
+      : scene_(chosen_transport(), extra_config) {}
   void SetUp() override { ASSERT_NO_FATAL_FAILURE(scene_.start_all()); }
 
   /// A figure of the node's status; nothing if it does not answer.
@@ -57,6 +59,25 @@ TEST_F(Rebuild, ALostDiskIsReplacedWhileEverybodyIsKilledOnce) {
   clients.stop();
   EXPECT_EQ(clients.violation(), "");
   EXPECT_THAT(load.verify(), testing::IsEmpty());
+}
+
+class RebuildAtTheLimit : public Rebuild {
+ protected:
+  static constexpr std::size_t value_bytes = 64u << 20;
+  RebuildAtTheLimit()
+      : Rebuild("memory: {budget_bytes: 4GiB}\nlimits: {value_bytes: " +
+                std::to_string(value_bytes) + "}\n") {}
+};
+
+TEST_F(RebuildAtTheLimit, TheLargestValueComesBack) {
+  const std::string value(value_bytes, 'v');
+  boost::system::error_code error;
+  client_.put("k", value, error, {.timeout = std::chrono::minutes(1), .level = WriteLevel::all});
+  ASSERT_FALSE(error) << error.message();
+  ASSERT_TRUE(succeeded(scene_.cluster.replace(2)));
+  ASSERT_TRUE(succeeded(scene_.cluster.start(2)));
+  ASSERT_TRUE(eventually([&] { return votes_everywhere(2); }, patience));
+  EXPECT_EQ(figure(2, "recovered_records"), 1u);
 }
 
 TEST_F(Rebuild, ADiskThatWentBackIsNoticedAndBroughtUpToDate) {

@@ -99,15 +99,18 @@ struct NodeWorld {
   }
   /// A put as the client library would send it; `ended` gets its end.
   void put(rpc::Channel& channel, const std::string& key, Ended* ended, Duration timeout = 5s) {
+    put(channel, key, SharedBytes("value of " + key), ended, timeout);
+  }
+  void put(rpc::Channel& channel, const std::string& key, const SharedBytes& value, Ended* ended,
+           Duration timeout = 5s) {
     Bytes head;
-    const Bytes value = "value of " + key;
     protocol::PutRequest request;
     request.key = key;
     request.operation = {{7, 7}, ++sequence};
     request.window = {topology.epoch, {}, 1u << 20};
-    request.value = value;
+    request.value = value.view();
     protocol::encode_head(request, head);
-    call(channel, protocol::method::put, head, SharedBytes(value), ended, timeout);
+    call(channel, protocol::method::put, head, value, ended, timeout);
   }
   /// New keys, by way of node 1, until a range is busy there (cluster/store/busy_ranges.h).
   void put_until_busy() {
