@@ -67,7 +67,8 @@ TEST(ReplicaLeavesAtRandom, AreRightAfterAnyPowerCut) {
     Random random(seed);
     storage::TestExecutor executor;
     storage::MemoryDisk disk(random.fork());
-    disk.options().sync_latency_max = milliseconds(3);
+    // Some take so long that the leaf of a large value seems to have rested meanwhile.
+    disk.options().sync_latency_max = milliseconds(seed % 12 == 3 ? 400'000 : 3);
     disk.options().read_latency_max = milliseconds(2);
     disk.options().early_visibility_chance = 0.3;
     disk.options().read_io_error_chance = seed % 4 == 0 ? 0.05 : 0;
@@ -237,6 +238,26 @@ TEST_F(ReplicaLeaves, ThatAreDamagedAreCountedAgain) {
   run();
   EXPECT_EQ(tree().sum().sum, sum);
   EXPECT_EQ(pages(), 1u);
+}
+
+// As when a damaged table file has been taken out.
+TEST_F(ReplicaLeaves, OfRangesWithLostTokensAreCountedAgainAndThoseHaveNoVote) {
+  constexpr Arc other{testing::range, 1};
+  options_.ranges = {arc, other};
+  boot();
+  write(10, 1);
+  storage::WriteBatch loss;
+  loss.remove(record_storage_key(testing::name_of("key 3")));
+  engine_->commit(std::move(loss), storage::Durability::sync, [](const Status&) {});
+  run();
+  options_.tokens_lost = {{5, 6}};
+  reboot();
+  options_.tokens_lost = {};  // once it has opened, nobody tells it again
+  crash();
+  run();
+  EXPECT_EQ(tree().sum().keys, 9u);
+  EXPECT_EQ(replica_->memory_of(arc.end), RangeMemory::lost);
+  EXPECT_EQ(replica_->memory_of(other.end), RangeMemory::whole);
 }
 
 // Otherwise the sum would go on saying that the replica has what it has lost.

@@ -22,7 +22,8 @@ TEST(Damage, AFlippedBitIsFoundOrHarmlessAndNothingWrongIsServed) {
     const Judged judged = rig.judge(harm);
     EXPECT_NE(judged.verdict, Verdict::wrong) << harm.to_string() << ": " << judged.why;
     found += judged.verdict != Verdict::harmless;
-    taken_out += judged.verdict != Verdict::harmless && !judged.was_whole_lost;
+    taken_out += harm.kind == FileKind::table && judged.verdict != Verdict::harmless &&
+                 !judged.was_whole_lost;
   }
   EXPECT_GT(found, 50);
   EXPECT_GT(taken_out, 0);

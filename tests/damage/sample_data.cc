@@ -1,11 +1,15 @@
 #include "tests/damage/sample_data.h"
 
+#include <rocksdb/db.h>
+
 #include <memory>
 #include <utility>
 
 #include "base/check.h"
 #include "cluster/listing/scan_messages.h"
 #include "storage/rocksdb/kept_values.h"
+#include "storage/rocksdb/opening.h"
+#include "storage/rocksdb/tuning.h"
 
 namespace grey::damage {
 namespace {
@@ -31,6 +35,13 @@ bool same(const cluster::Record& a, const cluster::Record& b) {
 bool await(Trio& trio, const std::size_t& asked, const std::size_t& answered) {
   GREY_CHECK(trio.run_at_rest_until([&] { return answered == asked || trio.trouble(); }));
   return answered == asked;
+}
+
+/// So few tables would all stay on the first level, from which none is taken out.
+void merge_tables(const std::string& path, transport::Executor& executor) {
+  GREY_CHECK(storage::RocksDbEngine::open(path, small_options(), executor));  // the log's, too
+  const auto database = storage::open_database(storage::tuned(small_options()), path);
+  GREY_CHECK(database && (*database)->CompactRange({}, nullptr, nullptr).ok());
 }
 
 }  // namespace
@@ -71,13 +82,15 @@ SampleData::SampleData(Trio& trio, const std::string& directory) {
   for (int life = 0; life < 3; ++life) {
     auto opened = storage::DataDirectory::open(directory, owner_);
     GREY_CHECK(opened.has_value());
+    if (life == 1) merge_tables(opened->engine_path(), trio.executor());
     auto engine =
         storage::RocksDbEngine::open(opened->engine_path(), small_options(), trio.executor());
     GREY_CHECK(engine.has_value());
     GREY_CHECK(trio.boot_victim(**engine, {}).has_value());
     if (life < 2) {
-      // Twice the same keys: older versions lie below newer ones.
-      write(trio, 0, keys - keys_in_log, random);
+      // Half of the keys twice: older versions lie below newer ones. Of the rest a table has the
+      // only one.
+      write(trio, 0, (keys - keys_in_log) / (life + 1), random);
       trio.pass(6min);  // leaves go to the disk when they have rested
     } else {
       write(trio, keys - keys_in_log, keys, random);
