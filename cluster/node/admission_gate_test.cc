@@ -166,6 +166,27 @@ TEST_F(Overload, AFloodOfOneClientDoesNotStarveAnother) {
   EXPECT_GT(count(flood, ErrorCode::overloaded), flood.size() / 2);
 }
 
+TEST_F(Overload, WhoHasFilledTheQueueMakesRoomForAnother) {
+  start();
+  const auto flooding = client_of(1, 1);
+  const auto behaved = client_of(1, 2);
+  for (const NodeId node : {2, 3}) w.process(node).pause();
+  const SharedBytes value(Bytes(1u << 20, 'v'));
+  std::vector<Ended> flood(40);
+  for (std::size_t i = 0; i < flood.size(); ++i) {
+    w.put(*flooding, "flood" + std::to_string(i), value, &flood[i]);
+  }
+  constexpr std::uint64_t beyond = 40 - 8 - 16;  // those in service, and 16 MiB that wait
+  ASSERT_TRUE(w.world.run_until([&] { return gate().counters().refused_full == beyond; }, 1s));
+  Ended polite;
+  w.put(*behaved, "polite", value, &polite);
+  ASSERT_TRUE(w.world.run_until([&] { return gate().counters().refused_full > beyond; }, 1s));
+  gate().check_invariants();
+  for (const NodeId node : {2, 3}) w.process(node).resume();
+  ASSERT_TRUE(w.run_until_ended());
+  EXPECT_EQ(polite.code, ErrorCode::ok);
+}
+
 TEST_F(Overload, MessagesOfTheRegisterAreNeverRefused) {
   start();
   const auto flooding = client_of(1, 1);

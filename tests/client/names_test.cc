@@ -71,6 +71,24 @@ TEST_F(Names, OneThatMovesIsFollowed) {
   EXPECT_FALSE(written.wait(io).error);
 }
 
+// The link that brings the news is among those that are replaced.
+TEST_F(Names, NodesThatTheTopologyGivesAnotherOneAreFollowed) {
+  server.set("grey.test", {"127.0.0.1"});
+  server.set("old.grey.test", {"127.0.0.1"});
+  server.set("new.grey.test", {"127.0.0.1"});
+  cluster.set_host("old.grey.test");
+  connect(named());
+  ASSERT_FALSE(put());
+  cluster.set_host("new.grey.test");
+  for (const NodeId node : {1, 2, 3}) cluster.stop(node);
+  cluster.start(1);
+  ASSERT_FALSE(put());
+  server.set("old.grey.test", {"127.0.0.77"});
+  cluster.stop(1);
+  cluster.start(2);
+  EXPECT_FALSE(put());
+}
+
 TEST_F(Names, OneThatNobodyKnowsIsNamedInTheError) {
   Options with = named();
   with.connect_wait = 300ms;
