@@ -32,7 +32,6 @@ class Backoff {
   }
   /// The destination works: begin anew.
   void reset() noexcept { tries_ = 0; }
-  std::uint32_t tries() const noexcept { return tries_; }
   /// The most that the next delay can be.
   Duration ceiling() const noexcept {
     Duration limit = std::min(options_.base, options_.cap);

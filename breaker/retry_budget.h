@@ -33,7 +33,6 @@ class RetryBudget {
     tokens_ -= 1;
     return true;
   }
-  double tokens() const noexcept { return tokens_; }
 
  private:
   void add(double tokens) noexcept { tokens_ = std::min(options_.tokens_max, tokens_ + tokens); }

@@ -32,9 +32,6 @@ void Connection::drain(MonotonicTime deadline, ErrorCode code) { core_->drain(de
 void Connection::close(const Error& reason) { core_->close(reason); }
 bool Connection::is_open() const noexcept { return core_->is_open(); }
 std::size_t Connection::calls_outstanding() const noexcept { return core_->calls_outstanding(); }
-std::size_t Connection::requests_unanswered() const noexcept {
-  return core_->requests_unanswered();
-}
 const protocol::PeerInfo& Connection::peer() const noexcept { return core_->peer(); }
 std::string Connection::peer_address() const { return core_->peer_address(); }
 protocol::SessionStats Connection::stats() const { return core_->stats(); }

@@ -121,8 +121,6 @@ class Connection {
   bool is_open() const noexcept;
   /// Calls made and not completed yet.
   std::size_t calls_outstanding() const noexcept;
-  /// Requests of the peer not answered yet.
-  std::size_t requests_unanswered() const noexcept;
   /// Valid once established.
   const protocol::PeerInfo& peer() const noexcept;
   std::string peer_address() const;

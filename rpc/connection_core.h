@@ -55,7 +55,6 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
 
   bool is_open() const noexcept { return state_ == State::open; }
   std::size_t calls_outstanding() const noexcept { return calls_.size(); }
-  std::size_t requests_unanswered() const noexcept { return requests_.size(); }
   const protocol::PeerInfo& peer() const noexcept { return session_.peer(); }
   std::string peer_address() const;
   protocol::SessionStats stats() const { return session_.stats(); }

@@ -65,7 +65,6 @@ class PeerRequests {
     free_.push_back(slot);
   }
   std::size_t slot_count() const noexcept { return slots_.size(); }
-  std::size_t size() const noexcept { return slots_.size() - free_.size(); }
 
  private:
   std::vector<PeerRequest> slots_;

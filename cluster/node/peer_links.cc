@@ -120,10 +120,6 @@ rpc::CallId PeerLinks::call(NodeId to, Lane lane, const rpc::CallOptions& option
   return channel.call(sent, body, std::move(done));
 }
 
-bool PeerLinks::cancel(NodeId to, Lane lane, rpc::CallId id) {
-  return peer(to).channel(lane).cancel(id);
-}
-
 void PeerLinks::send(NodeId to, const RequestId& id, const ReplicaRequest& request) {
   if (RequestGroups::takes(id, request)) {
     return groups_.add(to, id, request, is_needed(to, request.range));

@@ -108,8 +108,6 @@ class PeerLinks final : public PeerSender,
   /// For everything but the register's messages. `to` is in the topology and not this node.
   rpc::CallId call(NodeId to, protocol::Lane lane, const rpc::CallOptions& options,
                    const protocol::Body& body, rpc::CallFunction done);
-  /// Gives up what call() returned. False if it is over already.
-  bool cancel(NodeId to, protocol::Lane lane, rpc::CallId id);
 
   void send(NodeId to, const RequestId& id, const ReplicaRequest& request) override;
   void send_unhurried(NodeId to, const RequestId& id, const ReplicaRequest& request) override;

@@ -114,7 +114,6 @@ void RangeComparer::finish_at_rest(std::uint64_t id) {
 
 void RangeComparer::finish(std::uint64_t id, Status status) {
   Running over = std::move(running_.extract(id).mapped());
-  bytes_ += over.bytes;
   if (!status) return over.done(std::unexpected(std::move(status.error())));
   ComparedRange found{.different = over.trees.different(),
                       .uncounted = over.trees.uncounted(),

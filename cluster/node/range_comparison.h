@@ -47,10 +47,6 @@ class RangeComparer {
   /// Drops what is under way; the links may go after this.
   void shut_down();
 
-  std::size_t under_way() const noexcept { return running_.size(); }
-  /// Of messages, of all comparisons.
-  std::uint64_t bytes() const noexcept { return bytes_; }
-
  private:
   struct Running {
     RangeToken range;
@@ -80,7 +76,6 @@ class RangeComparer {
   storage::Engine& engine_;
   std::map<std::uint64_t, Running> running_;
   std::uint64_t next_id_ = 1;
-  std::uint64_t bytes_ = 0;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 };
 

@@ -66,7 +66,6 @@ class Repairer {
   void tick(MonotonicTime now);
   MonotonicTime next_deadline() const noexcept { return next_; }
 
-  std::size_t under_way() const noexcept { return running_.size(); }
   std::size_t hints_waiting() const noexcept;
   std::uint64_t hints_dropped_for(NodeId node) const noexcept;
   const RepairCounters& counters() const noexcept { return counters_; }

@@ -45,24 +45,17 @@ void Recoveries::start() {
   }
 }
 
-void Recoveries::recover(RangeToken range, const std::string& reason, Task forgotten) {
-  say_("a range has lost its memory (" + reason + "): it is brought back from the other replicas");
-  forget(range, std::move(forgotten));
-}
-
 void Recoveries::recover_all(const std::string& reason) {
   say_("this node has lost its memory (" + reason + "): it gives no vote until it has it back");
   for (const RangeId id : store_.ring().ranges_held_by(store_.self())) {
     const RangeToken range = store_.ring().end_of(id);
-    if (store_.shard().holds(range)) forget(range, [] {});
+    if (store_.shard().holds(range)) forget(range);
   }
 }
 
-void Recoveries::forget(RangeToken range, Task forgotten) {
-  store_.replica().forget(range, [this, alive = std::weak_ptr(alive_), range,
-                                  forgotten = std::move(forgotten)]() mutable {
+void Recoveries::forget(RangeToken range) {
+  store_.replica().forget(range, [this, alive = std::weak_ptr(alive_), range] {
     if (!alive.expired()) add({range, std::nullopt});
-    forgotten();
   });
 }
 

@@ -2,7 +2,7 @@
 // that it has forgotten, and keys whose records cannot be read. A few at a time; what fails is
 // begun again after a while, for as long as it takes, and says whom it waits for.
 //
-// Who finds that data are lost calls recover() or recover_keys(); nothing else has to be done.
+// Who finds that data are lost calls recover_all() or recover_keys(); nothing else has to be done.
 // Requests that meet a faulty record, and the start of a node, do so by themselves.
 //
 // Thread-safety: loop's thread only.
@@ -49,11 +49,8 @@ class Recoveries {
 
   /// After the store has opened: goes on with what was lost before.
   void start();
-  /// Some of the range's records, or all, may be gone or older than they were. The range gives no
-  /// vote from here on, durably by `forgotten`, and has it back once everything is there again.
-  /// Before damaged files are thrown away, wait for `forgotten`.
-  void recover(RangeToken range, const std::string& reason, Task forgotten = [] {});
-  /// The same for all ranges.
+  /// Any record may be gone or older than it was. No range gives a vote from here on, and each has
+  /// it back once everything is there again.
   void recover_all(const std::string& reason);
   /// Records or promises of keys with these tokens are there and cannot be read: they have no vote
   /// anyway. The range keeps its vote on all other keys.
@@ -81,7 +78,7 @@ class Recoveries {
     NodeId for_node = 0;
   };
 
-  void forget(RangeToken range, Task forgotten);
+  void forget(RangeToken range);
   void add(const Loss& loss);
   void run_soon();
   void run();
