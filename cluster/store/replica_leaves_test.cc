@@ -67,8 +67,7 @@ TEST(ReplicaLeavesAtRandom, AreRightAfterAnyPowerCut) {
     Random random(seed);
     storage::TestExecutor executor;
     storage::MemoryDisk disk(random.fork());
-    // Some take so long that the leaf of a large value seems to have rested meanwhile.
-    disk.options().sync_latency_max = milliseconds(seed % 12 == 3 ? 400'000 : 3);
+    disk.options().sync_latency_max = milliseconds(3);
     disk.options().read_latency_max = milliseconds(2);
     disk.options().early_visibility_chance = 0.3;
     disk.options().read_io_error_chance = seed % 4 == 0 ? 0.05 : 0;
@@ -238,6 +237,22 @@ TEST_F(ReplicaLeaves, ThatAreDamagedAreCountedAgain) {
   run();
   EXPECT_EQ(tree().sum().sum, sum);
   EXPECT_EQ(pages(), 1u);
+}
+
+// It takes so long that its leaf seems to have rested. A crash must not find that beside the value.
+TEST_F(ReplicaLeaves, StayOffTheDiskWhileALargeValueIsOnItsWay) {
+  options_.ranges = {arc};
+  options_.large_value_bytes = 20;
+  boot();
+  write(1, 1);
+  disk_.options().sync_latency_max = std::chrono::minutes(10);
+  for (std::uint64_t round = 2; round < 20; ++round) {
+    ASSERT_NE(disk_.durable(leaf_storage_key(2)), nullptr);
+    const Question large = accept("key 0", at(round), Bytes(30, 'v'));
+    while (!large->reply) ASSERT_TRUE(executor_.run_one());
+    ASSERT_EQ(disk_.durable(leaf_storage_key(2)), nullptr);
+    run();
+  }
 }
 
 // As when a damaged table file has been taken out.

@@ -264,6 +264,16 @@ TEST_F(DataDirectoryTest, ADirectoryThatWentBackKeepsItsDataAndIsNoneTheLessForg
   EXPECT_EQ(directory->identity().incarnation, 6u);  // 5 ms, and this start
 }
 
+TEST_F(DataDirectoryTest, AnEngineThatIsGoneIsReplacedAsTheErrorSays) {
+  ASSERT_TRUE(init());
+  std::filesystem::remove_all(path_ + "/engine");
+  EXPECT_TRUE(says(DataDirectory::open(path_, owner).error(), "greyd init --replace"));
+  ASSERT_TRUE(DataDirectory::replace(path_, owner, 0, make_engine));
+  const auto directory = DataDirectory::open(path_, owner);
+  ASSERT_TRUE(directory) << directory.error().message();
+  EXPECT_TRUE(directory->memory_lost());
+}
+
 TEST_F(DataDirectoryTest, AnOwnerThatCannotBeWrittenDownIsRefused) {
   for (const auto& bad :
        {DirectoryOwner{"", 1, "rocksdb"}, DirectoryOwner{"two words", 1, "rocksdb"},
