@@ -1,5 +1,5 @@
-// Bits of a node's files are flipped while it is down. It notices, says so, begins a new life by
-// itself, and gets back what it has lost, while clients write and read.
+// Bits of a node's files are flipped while it is down, or while it serves. It notices, says so,
+// begins a new life by itself, and gets back what it has lost, while clients write and read.
 #include <filesystem>
 #include <fstream>
 
@@ -59,9 +59,7 @@ class DamagedFiles : public ::testing::Test {
     file.put(static_cast<char>(byte));
     ASSERT_TRUE(file.good()) << path;
   }
-  void expect_that_it_heals() {
-    HistoryClients clients(scene_, 4, 4, 1);
-    ASSERT_TRUE(succeeded(scene_.cluster.start(2)));
+  void await_healing() {
     EXPECT_TRUE(eventually([&] { return log().find("is damaged") != std::string::npos; }, patience))
         << log();
     EXPECT_TRUE(eventually(
@@ -71,6 +69,11 @@ class DamagedFiles : public ::testing::Test {
         },
         patience))
         << log();
+  }
+  void expect_that_it_heals() {
+    HistoryClients clients(scene_, 4, 4, 1);
+    ASSERT_TRUE(succeeded(scene_.cluster.start(2)));
+    await_healing();
     clients.stop();
     EXPECT_EQ(clients.violation(), "");
     // With one of the others away, every answer needs what was mended.
@@ -87,6 +90,15 @@ class DamagedFiles : public ::testing::Test {
 TEST_F(DamagedFiles, ATableIsFoundWhileTheNodeServes) {
   flip_a_bit(largest(".sst"));
   expect_that_it_heals();
+}
+
+TEST_F(DamagedFiles, ATableThatNoClientAsksForIsFoundToo) {
+  ASSERT_TRUE(succeeded(scene_.cluster.start(2)));
+  ASSERT_TRUE(scene_.wait_until_whole());
+  flip_a_bit(largest(".sst"));
+  await_healing();
+  ASSERT_TRUE(succeeded(scene_.cluster.kill(1)));
+  EXPECT_THAT(load_->verify(), testing::IsEmpty());
 }
 
 TEST_F(DamagedFiles, AManifestIsFoundAtTheStart) {
