@@ -173,6 +173,8 @@ void ClientImpl::start_status(std::uint64_t id, NodeId node, StatusOptions optio
 
 void ClientImpl::ask_status(std::uint64_t id) {
   StatusQuery& query = status_queries_.at(id);
+  // That was for reaching the cluster; the call has the whole deadline.
+  if (query.timer != 0) transport_.cancel(std::exchange(query.timer, 0));
   rpc::Channel* channel = operations_.links().channel_of(query.node);
   if (channel == nullptr) {
     return finish_status(id, ErrorCode::usage, {{}, "the topology has no such node"});

@@ -150,6 +150,35 @@ TEST_F(Cancellation, QueriesToo) {
   EXPECT_EQ(status.wait(io).error, aborted);
 }
 
+TEST_F(Cancellation, QueriesEndWithTheirClient) {
+  const MuteNode mute;
+  connect(options_for({mute.endpoint()}));
+  Ending<ClusterView> view;
+  Ending<StatusResult> status;
+  client->async_cluster({}, view.handler());
+  client->async_status(1, {}, status.handler());
+  io.run_for(20ms);
+  client.reset();
+  EXPECT_EQ(view.wait(io).error, aborted);
+  EXPECT_EQ(status.wait(io).error, aborted);
+}
+
+// It was begun before any node was reachable; how long that may take is of no interest any more.
+TEST_F(Cancellation, AStatusThatWasAskedForWaitsUntilThen) {
+  Options with = options();
+  with.connect_wait = 2s;
+  all_nodes(Behaviour::silent);
+  for (const NodeId node : {2, 3}) cluster.stop(node);
+  connect(with);
+  Ending<StatusResult> status;
+  client->async_status(1, {.timeout = 100s},
+                       asio::bind_cancellation_slot(stop_get.slot(), status.handler()));
+  io.run_for(with.connect_wait + 100ms);
+  EXPECT_EQ(requests(), 1);
+  stop_both();
+  EXPECT_EQ(status.wait(io).error, aborted);
+}
+
 // Of many coroutines on many threads, each with a strand of its own on which it is cancelled.
 TEST_F(Cancellation, OfCoroutinesOnManyThreads) {
   asio::thread_pool pool(4);
