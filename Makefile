@@ -112,8 +112,9 @@ clang:
 	@$(call compile,$@)
 	@$(call ctest,$@)
 
-# %c: counted in the file itself, since tests kill their nodes. The build runs programs, too.
-coverage: export LLVM_PROFILE_FILE = $(CURDIR)/build/coverage/counts/%m%c.profraw
+# %c: counted in the file itself, since tests kill their nodes. %8m: in one of eight for each program,
+# since processes that share one wait for each other's cache lines. The build runs programs, too.
+coverage: export LLVM_PROFILE_FILE = $(CURDIR)/build/coverage/counts/%8m%c.profraw
 coverage:
 	@tools/install-deps.sh build test fuzz
 	@$(call compile,$@)

@@ -52,7 +52,8 @@ function(grey_test target)
   list(TRANSFORM T_DEPS PREPEND grey_)
   if(NOT T_TIMEOUT)
     set(T_TIMEOUT 120)
-    if(GREY_SANITIZE MATCHES "thread")  # what moves gigabytes takes fifty times as long there
+    # What moves gigabytes takes fifty times as long under TSan; processes that share counters, ten.
+    if(GREY_SANITIZE MATCHES "thread" OR CMAKE_CXX_FLAGS MATCHES "coverage")
       set(T_TIMEOUT 360)
     endif()
   endif()
