@@ -15,7 +15,7 @@ struct Hash128 {
 };
 
 std::uint64_t xxh3_64(ByteView bytes, std::uint64_t seed = 0) noexcept;
-/// Of `first` and `rest` as if they were one. Allocates a little: for large ones, without a copy.
+/// Of `first` and `rest` as if they were one. May allocate: for large ones, without a copy.
 std::uint64_t xxh3_64_joined(ByteView first, ByteView rest, std::uint64_t seed);
 Hash128 xxh3_128(ByteView bytes) noexcept;
 

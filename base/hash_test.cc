@@ -1,6 +1,7 @@
 #include "base/hash.h"
 
 #include <gtest/gtest.h>
+#include <xxhash.h>
 
 #include <array>
 
@@ -20,6 +21,26 @@ TEST(Hash, FastCrcEqualsTheReference) {
   EXPECT_EQ(crc32(crc32(0, "1234"), "56789"), 0xcbf43926u);
   EXPECT_EQ(crc32c(0, "123456789"), 0xe3069283u);
   EXPECT_EQ(crc32c(crc32c(0, "1234"), "56789"), 0xe3069283u);
+}
+
+// What is on disk and where keys lie must not depend on the processor. XXH3 has other code up to 16,
+// 128 and 240 bytes, and then works in blocks of 1,024.
+TEST(Hash, Xxh3IsTheLibrarysForEveryLengthAndAlignment) {
+  Random random(2);
+  Bytes memory(3200, '\0');
+  for (char& byte : memory) byte = static_cast<char>(random.next());
+  for (std::size_t size = 0; size + 64 < memory.size(); ++size) {
+    SCOPED_TRACE(size);
+    const ByteView bytes = ByteView(memory).substr(random.next() % 64, size);
+    const XXH128_hash_t wide = XXH3_128bits(bytes.data(), size);
+    ASSERT_EQ(xxh3_128(bytes), (Hash128{wide.high64, wide.low64}));
+    for (const std::uint64_t seed : {std::uint64_t{0}, random.next()}) {
+      const std::uint64_t expected = XXH3_64bits_withSeed(bytes.data(), size, seed);
+      const std::size_t cut = random.next() % (size + 1);
+      ASSERT_EQ(xxh3_64(bytes, seed), expected);
+      ASSERT_EQ(xxh3_64_joined(bytes.substr(0, cut), bytes.substr(cut), seed), expected) << cut;
+    }
+  }
 }
 
 #ifdef __x86_64__

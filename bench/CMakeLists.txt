@@ -42,5 +42,6 @@ grey_program(placement_bench SOURCES placement.cc DEPS base cluster_ring)
 grey_program(lincheck_bench SOURCES lincheck.cc DEPS base lincheck LIBS benchmark::benchmark)
 grey_program(prefetch_bench SOURCES prefetch.cc DEPS base
   LIBS benchmark::benchmark benchmark::benchmark_main)
+grey_program(hash_bench SOURCES hash.cc DEPS base)
 add_subdirectory(compare)
 add_subdirectory(instructions)
