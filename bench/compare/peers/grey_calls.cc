@@ -161,34 +161,35 @@ class StoreCalls final : public SessionLoad {
 class EchoCalls final : public CallLoad {
  public:
   EchoCalls(std::uint16_t port, protocol::Lane lane, const Shape& shape, Meter& meter)
-      : CallLoad(shape, meter), message_(Bytes(shape.value_bytes, 'm')) {
+      : CallLoad(shape, meter) {
     msgpack::Writer(head_).bin_header(shape.value_bytes);
+    body_ = {head_, SharedBytes(Bytes(shape.value_bytes, 'm'))};
     for (int i = 0; i < shape.connections; ++i) {
-      channels_.push_back(&open({"127.0.0.1", port}, {1, static_cast<std::uint64_t>(i + 1)}, lane));
+      rpc::Channel& channel =
+          open({"127.0.0.1", port}, {1, static_cast<std::uint64_t>(i + 1)}, lane);
+      channels_.insert(channels_.end(), static_cast<std::size_t>(shape.depth), &channel);
     }
   }
 
  private:
   bool echoes() const { return shape_.operation == Operation::echo; }
   void ask(std::size_t hand) override {
-    const std::size_t connection = hand / static_cast<std::size_t>(shape_.depth);
     const auto size = static_cast<std::uint32_t>(shape_.value_bytes);
-    begin_call(hand, *channels_[connection],
+    begin_call(hand, *channels_[hand],
                {.method = echoes() ? echo_method : send_method,
                 .deadline = deadline(),
                 .reply_bytes_max = 64 + (echoes() ? size : 0),
                 .trace = {},
                 .idempotency = {}},
-               {head_, message_});
+               body_);
   }
   const char* hear(std::size_t, const rpc::Reply& reply) override {
-    const std::size_t expected = head_.size() + message_.size();
-    return !echoes() || reply.body.size() == expected ? nullptr : "another answer";
+    return !echoes() || reply.body.size() == body_.size() ? nullptr : "another answer";
   }
 
-  const SharedBytes message_;
   Bytes head_;
-  std::vector<rpc::Channel*> channels_;
+  protocol::Body body_;
+  std::vector<rpc::Channel*> channels_;  // of each hand
 };
 
 }  // namespace
