@@ -1,7 +1,6 @@
 // What a hash takes, and what it costs the code behind it: some processors lower their clock for
-// wide instructions, and raise it again only much later (ADR 0041). No profile shows that, since
-// everything becomes slower alike. So a chain of multiplications, whose cycles are always the same,
-// is timed between the hashes, and by itself in the same round.
+// wide instructions, and raise it again only much later (ADR 0041). Other guests of the same
+// core can lower it, too: so the hashes take turns, and rounds are compared with one without any.
 #include <xxhash.h>
 #ifdef __x86_64__
 #define XXH_DISPATCH_DISABLE_REPLACE
@@ -13,6 +12,7 @@
 
 #include "base/clock.h"
 #include "base/hash.h"
+#include "bench/clock_rate.h"
 #include "bench/spread.h"
 
 namespace grey::bench {
@@ -27,8 +27,8 @@ struct Subject {
 
 struct Round {
   double hash_ns = 0;
-  double chain_ns = 0;
-  double chain_ratio = 0;
+  double clock_ghz = 0;
+  double clock_ratio = 0;
 };
 
 void keep(std::uint64_t value) { asm volatile("" : : "r"(value)); }
@@ -47,48 +47,39 @@ constexpr Subject subjects[] = {
     {"CRC-32", [](ByteView bytes) { keep(crc32(0, bytes)); }},
     {"CRC-32C", [](ByteView bytes) { keep(crc32c(0, bytes)); }}};
 
-void run_chain() {
-  std::uint64_t product = 3;
-  for (int i = 0; i < 20'000; ++i) {
-    product *= product;
-    asm volatile("" : "+r"(product));
-  }
-}
-
 Round measure(Hash hash, ByteView bytes) {
-  constexpr int settling_steps = 200, steps = 400;  // the clock follows within 2 ms
   const SystemClock clock;
-  Round round;
-  for (int step = -settling_steps; step < steps; ++step) {
+  std::vector<Round> steps(4000);  // the clock follows within the first few hundred
+  for (Round& step : steps) {
     const MonotonicTime began = clock.now();
     hash(bytes);
-    const MonotonicTime hashed = clock.now();
-    run_chain();
-    if (step < 0) continue;
-    round.chain_ns += static_cast<double>((clock.now() - hashed).count()) / steps;
-    round.hash_ns += static_cast<double>((hashed - began).count()) / steps;
+    step.hash_ns = std::chrono::duration<double, std::nano>(clock.now() - began).count();
+    step.clock_ghz = clock_ghz();
   }
-  return round;
+  return {spread(steps, &Round::hash_ns).median, spread(steps, &Round::clock_ghz).median};
 }
 
-void report(const Subject& subject, ByteView bytes) {
-  std::vector<Round> rounds(21);
-  for (Round& round : rounds) {
-    const Round idle = measure([](ByteView) {}, bytes);
-    round = measure(subject.hash, bytes);
-    round.hash_ns -= idle.hash_ns;
-    round.chain_ratio = round.chain_ns / idle.chain_ns;
+void report(ByteView bytes) {
+  std::vector<std::vector<Round>> rounds(std::size(subjects));
+  for (int number = 0; number < 41; ++number) {
+    for (std::size_t i = 0; i < rounds.size(); ++i) {
+      const Round without = measure([](ByteView) {}, bytes);
+      const Round with = measure(subjects[i].hash, bytes);
+      rounds[i].push_back(
+          {with.hash_ns - without.hash_ns, with.clock_ghz, with.clock_ghz / without.clock_ghz});
+    }
   }
-  std::printf("%s, %zu bytes\n", subject.name, bytes.size());
-  print_row("the hash, ns", spread(rounds, &Round::hash_ns));
-  print_row("other code's time, over that without a hash", spread(rounds, &Round::chain_ratio));
+  for (std::size_t i = 0; i < rounds.size(); ++i) {
+    std::printf("%s, %zu bytes\n", subjects[i].name, bytes.size());
+    print_row("the hash, ns", spread(rounds[i], &Round::hash_ns));
+    print_row("the clock between hashes, GHz", spread(rounds[i], &Round::clock_ghz));
+    print_row("that, over the clock without any", spread(rounds[i], &Round::clock_ratio));
+  }
 }
 
 }  // namespace
 }  // namespace grey::bench
 
 int main() {
-  for (const std::size_t size : {512u, 16u << 10}) {
-    for (const auto& subject : grey::bench::subjects) report(subject, grey::Bytes(size, 'x'));
-  }
+  for (const std::size_t size : {512u, 16u << 10}) grey::bench::report(grey::Bytes(size, 'x'));
 }

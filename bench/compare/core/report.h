@@ -28,6 +28,7 @@ inline constexpr const char* idle_percent = "idle_percent";
 inline constexpr const char* stolen_percent = "stolen_percent";
 inline constexpr const char* others_percent = "others_percent";    // systems whose turn it was not
 inline constexpr const char* core_to_core_ns = "core_to_core_ns";  // right after the turn
+inline constexpr const char* clock_ghz = "clock_ghz";  // of the generator's processor, median
 // Means that Grey's nodes tell of themselves.
 inline constexpr const char* node_us = "node_us";      // of an operation, in the node asked
 inline constexpr const char* commit_us = "commit_us";  // of a replica's batch, until it is durable

@@ -48,7 +48,8 @@ inline constexpr Column columns[] = {
     {measure::idle_percent, "idle %"},
     {measure::stolen_percent, "stolen %"},
     {measure::others_percent, "others %"},
-    {measure::core_to_core_ns, "core to core ns"}};
+    {measure::core_to_core_ns, "core to core ns"},
+    {measure::clock_ghz, "clock GHz"}};
 
 /// And of where Grey's own time goes.
 inline constexpr Column stage_columns[] = {{measure::p50_us, "at the client, p50 µs"},

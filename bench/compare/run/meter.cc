@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "base/seconds.h"
+#include "bench/clock_rate.h"
 #include "bench/compare/run/usage.h"
 
 namespace grey::compare {
@@ -36,6 +37,7 @@ void Meter::failed(std::string_view why) {
 bool Meter::is_over(MonotonicTime now) {
   if (options_.operations > 0 && reading_.operations + reading_.failures >= options_.operations)
     phase_ = Phase::over;
+  if (phase_ == Phase::measured && now >= next_look_at_clock_) look_at_clock(now);
   if (now < phase_end_) return phase_ == Phase::over;
   if (phase_ == Phase::warm_up) {
     begin_measured(now);
@@ -62,6 +64,13 @@ void Meter::begin_measured(MonotonicTime now) {
   machine_time_ = machine_time();
 }
 
+// During the load: a clock that it has lowered is back two milliseconds after it. That takes less
+// than a thousandth of the generator's time.
+void Meter::look_at_clock(MonotonicTime now) {
+  next_look_at_clock_ = now + std::chrono::milliseconds(10);
+  clock_ghz_.push_back(bench::clock_ghz());
+}
+
 void Meter::end_measured(MonotonicTime now) {
   const Duration servers = processor_time(options_.servers) - servers_time_;
   const Duration others = processor_time(options_.others) - others_time_;
@@ -73,6 +82,7 @@ void Meter::end_measured(MonotonicTime now) {
   const double seconds = in_seconds(now - measured_from_);
   auto& measures = reading_.sample.measures;
   measures[measure::per_second] = operations / seconds;
+  measures[measure::clock_ghz] = spread_of(clock_ghz_).median;
   const auto processors = static_cast<double>(::sysconf(_SC_NPROCESSORS_ONLN));
   measures[measure::others_percent] = 100 * in_seconds(others) / (processors * seconds);
   if (operations > 0) {

@@ -75,6 +75,7 @@ class Meter {
   enum class Phase { warm_up, measured, counted, over };
 
   void begin_measured(MonotonicTime now);
+  void look_at_clock(MonotonicTime now);
   void end_measured(MonotonicTime now);
 
   MeterOptions options_;
@@ -83,6 +84,8 @@ class Meter {
   MonotonicTime measured_from_{};
   Duration servers_time_{}, others_time_{}, own_time_{};
   std::optional<MachineTime> machine_time_;
+  MonotonicTime next_look_at_clock_{};
+  std::vector<double> clock_ghz_;
   load::Histogram latency_;
   std::uint64_t untimed_ = 0;  // in the measured time
   std::uint64_t counted_ = 0;

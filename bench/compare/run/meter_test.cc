@@ -22,6 +22,7 @@ TEST(Meter, CountsWhatSucceededAfterTheWarmUpOverTheTimeThatReallyPassed) {
   const Reading& reading = meter.reading();
   EXPECT_EQ(reading.sample.measures.at(measure::per_second), 5);
   EXPECT_NEAR(reading.sample.measures.at(measure::p999_us), 2000, 20);
+  EXPECT_GT(reading.sample.measures.at(measure::clock_ghz), 0);
   EXPECT_EQ(reading.operations, 11u);
   EXPECT_EQ(reading.failures, 2u);
   EXPECT_EQ(reading.first_failure, "first");
