@@ -23,8 +23,8 @@ TEST(Hash, FastCrcEqualsTheReference) {
   EXPECT_EQ(crc32c(crc32c(0, "1234"), "56789"), 0xe3069283u);
 }
 
-// What is on disk and where keys lie must not depend on the processor. XXH3 has other code up to 16,
-// 128 and 240 bytes, and then works in blocks of 1,024.
+// What is on disk and where keys lie must not depend on the processor. XXH3 has other code up to
+// 16, 128 and 240 bytes, and then works in blocks of 1,024.
 TEST(Hash, Xxh3IsTheLibrarysForEveryLengthAndAlignment) {
   Random random(2);
   Bytes memory(3200, '\0');

@@ -208,10 +208,7 @@ Result<CopyReply> decode_copy_reply(ByteView bytes) {
     in.skip_rest(fields, 3);
     reply.records.push_back(std::move(record));
   }
-  if (!in.try_nil()) {
-    KeyName name = read_name(in);
-    reply.stopped_at = RecordPlace{name.token, Bytes(name.packed)};
-  }
+  if (!in.try_nil()) reply.stopped_at = place_of(read_name(in));
   const ByteView missing = in.read_bin(marks_bytes_max);
   if (missing.size() % sizeof(RecordMark) != 0) in.reject();
   if (!body.end()) return fail(ErrorCode::bad_envelope, "malformed answer to COPY");

@@ -5,6 +5,7 @@
 #include "base/random.h"
 #include "cluster/repair/testing/message_bytes.h"
 #include "cluster/ring/token.h"
+#include "protocol/data_messages.h"
 
 namespace grey::cluster {
 namespace {
@@ -16,8 +17,7 @@ CopyReply copy_reply() {
   CopyReply reply;
   reply.purge_floor = {3, 4, 5, 6, 7};
   reply.records = {{name_of("k1"), Bytes(50, 'x')}, {name_of("k2"), Bytes()}};
-  const KeyName last = name_of("k2");
-  reply.stopped_at = RecordPlace{last.token, Bytes(last.packed)};
+  reply.stopped_at = place_of(name_of("k2"));
   return reply;
 }
 
@@ -69,6 +69,19 @@ TEST(CopyMessages, ThatAreDamagedAreRefused) {
       decode_all(damaged);
     }
   }
+}
+
+// Small values leave no room to spare. An answer that does not fit is asked for again for ever.
+TEST(CopyMessages, TheFullestAnswerFitsTheRoomThatIsReservedForIt) {
+  const KeyName name = name_of(Bytes(256, 'k'));  // both lengths take two bytes
+  const Bytes stored(copy_limit::bytes / copy_limit::records - name.packed.size(), 'x');
+  CopyReply reply;
+  reply.records.assign(copy_limit::records, {name, stored});
+  reply.records.back().stored.append(copy_limit::bytes % copy_limit::records, 'x');
+  reply.missing.assign(copy_limit::known, 1);
+  reply.stopped_at = place_of(name_of(Bytes(protocol::limit::key_bytes, 'k')));
+  ASSERT_TRUE(decode_copy_reply(bytes_of(reply)));
+  EXPECT_LE(bytes_of(reply).size(), copy_reply_bytes_max(0));
 }
 
 TEST(CopyMessages, BeyondTheLimitsAreRefused) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "cluster/register/record.h"
 #include "cluster/repair/record_digest.h"
 #include "cluster/ring/ring.h"
 
@@ -53,6 +54,8 @@ struct RecordPlace {
   Bytes name;
   friend auto operator<=>(const RecordPlace&, const RecordPlace&) = default;
 };
+
+inline RecordPlace place_of(const KeyName& key) { return {key.token, Bytes(key.packed)}; }
 
 /// The records of `tokens`, but for those of the first token up to the name `after` and those of
 /// the last token behind the name `up_to`. Empty names leave out nothing.

@@ -10,8 +10,6 @@
 
 namespace grey::cluster {
 
-inline RecordPlace place_of(const KeyName& key) { return {key.token, Bytes(key.packed)}; }
-
 struct KnownRecord {
   RecordMark mark = 0;
   KeyName key;

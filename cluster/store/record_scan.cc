@@ -45,7 +45,7 @@ Result<std::optional<RecordPlace>> visit_records(storage::BlockingReader& reader
     for (const auto& [key, stored] : found->entries) {
       auto name = parse_record_storage_key(key);
       if (!name) continue;
-      seen = {name->token, Bytes(name->packed)};
+      seen = place_of(*name);
       bytes += stored.size();
       const Result<bool> more = visit(key, seen, stored);
       if (!more) return std::unexpected(more.error());

@@ -44,7 +44,7 @@ OnDisk read_disk(storage::Engine& engine, storage::TestExecutor& executor) {
       } else if (const auto name = parse_record_storage_key(key)) {
         const Digest digest =
             record_digest(name->packed, opened.value().payload, opened.value().version);
-        if (digest) disk.records[{name->token, Bytes(name->packed)}] = digest;
+        if (digest) disk.records[place_of(*name)] = digest;
       }
     }
   });
