@@ -193,7 +193,8 @@ void Links::on_info(std::uint64_t id, const rpc::Reply& reply) {
   last_error_ = {info.error().code, link.endpoint.to_string() + ": " + info.error().message()};
 }
 
-// A newer topology replaces the old one; the same one again tells of rounds and limits only.
+// A newer topology replaces the old one; the same one again tells of rounds, and of what a node
+// may have been restarted with.
 void Links::adopt(protocol::ClusterInfo info) {
   book_.note_round(info.round_seen);
   const bool changed = !map_.known() || info.epoch > info_.epoch ||
@@ -206,6 +207,9 @@ void Links::adopt(protocol::ClusterInfo info) {
     book_.reset(info.epoch, map_.range_count());
     cluster_id_ = info.cluster_id;
     info_ = std::move(info);
+  } else if (info.epoch == info_.epoch) {
+    info_.value_bytes_max = info.value_bytes_max;
+    info_.server_version = std::move(info.server_version);
   }
   reconcile();
   if (changed) events_.on_topology();
