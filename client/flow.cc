@@ -89,8 +89,11 @@ Action Flow::on_reply(const FlowReply& reply, MonotonicTime now) {
   if (cancelled_) return cancel(now);
   switch (meaning) {
     case Meaning::larger_reply:
-      // If even the largest does not fit, the limits disagree: nothing helps.
-      if (reply_bytes_max_ >= reply_bytes_full()) return finish(reply.end.code);
+      if (reply_bytes_max_ >= reply_bytes_full()) {
+        return finish(reply.end.code,
+                      "a stored value is above the nodes' limits.value_bytes: raise that again, or "
+                      "remove the key");
+      }
       reply_bytes_max_ = reply_bytes_full();
       return next(now);
     case Meaning::rewindow:

@@ -23,6 +23,11 @@ void RecoveryCalls::call(NodeId to, std::uint32_t method, const Bytes& body,
   options.reply_bytes_max = static_cast<std::uint32_t>(reply_bytes_max);
   links_.call(to, protocol::Lane::bulk, options, {body, {}},
               [done = std::move(done)](const rpc::Reply& reply) mutable {
+                if (reply.code == ErrorCode::reply_too_large) {
+                  return done(fail(reply.code,
+                                   "a stored value is above this node's limits.value_bytes: raise "
+                                   "that again, or remove the key"));
+                }
                 if (!reply.ok()) return done(fail(reply.code));
                 done(reply.body);
               });
