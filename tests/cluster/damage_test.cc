@@ -2,6 +2,7 @@
 // begins a new life by itself, and gets back what it has lost, while clients write and read.
 #include <filesystem>
 #include <fstream>
+#include <vector>
 
 #include "tests/cluster/history_clients.h"
 #include "tests/cluster/scene.h"
@@ -106,6 +107,34 @@ TEST_F(DamagedFiles, AManifestIsFoundAtTheStart) {
     if (entry.path().filename().string().starts_with("MANIFEST")) flip_a_bit(entry.path());
   }
   expect_that_it_heals();
+}
+
+// The journal takes everything as ever: only RocksDB's own thread meets the error.
+TEST(Tables, ANodeThatCannotWriteOneStopsAndLosesNothing) {
+  Scene scene;
+  ASSERT_NO_FATAL_FAILURE(scene.start_all());
+  std::vector<fs::path> obstacles;
+  for (int number = 1; number < 200; ++number) {
+    const std::string name = std::to_string(1'000'000 + number).substr(1) + ".sst";
+    const fs::path path = fs::path(scene.cluster.nodes()[1].data_dir) / "engine" / name;
+    if (!fs::exists(path) && fs::create_directory(path)) obstacles.push_back(path);
+  }
+  SyncClient client(scene.client_options());
+  load::PutLoadOptions options = scene.load_options("tables/");
+  options.value_bytes = 3u << 10;  // larger ones would stay in the journal
+  load::PutLoad load(client, options);
+  load.start();
+  const bool has_ended = eventually([&] { return !scene.cluster.reap().empty(); }, 2 * patience);
+  load.stop();
+  ASSERT_TRUE(has_ended) << scene.cluster.log_tail(2);
+  EXPECT_THAT(scene.cluster.nodes()[1].last_end, testing::HasSubstr("status 9"));
+  EXPECT_THAT(scene.cluster.log_tail(2, 1), testing::HasSubstr(".sst"));
+
+  for (const fs::path& path : obstacles) fs::remove(path);
+  ASSERT_TRUE(succeeded(scene.cluster.start(2)));
+  ASSERT_TRUE(scene.wait_until_whole());
+  ASSERT_TRUE(succeeded(scene.cluster.kill(1)));
+  EXPECT_THAT(load.verify(), testing::IsEmpty());
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Values that stay in the journal: where they are, when their files go, and what damage does.
 #include "storage/rocksdb/kept_values.h"
 
+#include <algorithm>
 #include <map>
 #include <thread>
 
@@ -100,6 +101,28 @@ TEST_F(KeptValues, AmongMuchThatGoesAreMoved) {
   for (const auto& [key, value] : lasting) ASSERT_TRUE(read(key) == value) << key;
   ASSERT_EQ(reopening(), ErrorCode::ok);
   for (const auto& [key, value] : lasting) ASSERT_TRUE(read(key) == value) << key;
+}
+
+// As with a node's settings: what is in use of one file is more than the cleaner writes at once.
+TEST_F(KeptValues, OfALargeFileAreMovedInSeveralPieces) {
+  options_.journal_bytes_max = 8u << 20;
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  const auto large = [](int i) { return value_of(i, i) + Bytes(72'000, 'l'); };
+  constexpr int count = 200, lasting_one_in = 4;
+  for (int i = 0; i < count; ++i) change("k" + std::to_string(i), large(i));
+  ASSERT_EQ(reopening(), ErrorCode::ok);  // now tables have all else
+  const std::vector<std::string> lists = files(".kept");
+  ASSERT_GT(lists.size(), 10u);
+  for (int i = 0; i < count; ++i) {
+    if (i % lasting_one_in != 0) change("k" + std::to_string(i), std::nullopt);
+  }
+  const auto is_gone = [](const std::string& list) { return !std::filesystem::exists(list); };
+  while (std::ranges::count_if(lists, is_gone) < 4) change("small", "s");
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  for (int i = 0; i < count; ++i) {
+    const Bytes expected = i % lasting_one_in == 0 ? large(i) : "absent";
+    ASSERT_TRUE(read("k" + std::to_string(i)) == expected) << i;
+  }
 }
 
 TEST_F(KeptValues, GiveAllRoomBackWhenTheyAreRemoved) {
