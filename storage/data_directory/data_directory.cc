@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <iterator>
 #include <system_error>
+#include <utility>
 
 namespace grey::storage {
 namespace {
@@ -23,19 +23,15 @@ constexpr const char* marker_name = "initialising";
 constexpr const char* engine_name = "engine";
 constexpr const char* forgotten_name = "forgotten";
 constexpr const char* new_engine_name = "engine.new";
+constexpr const char* unfinished_engine_name = "engine.tmp";
 constexpr const char* damaged_name = "damaged";
 constexpr const char* damaged_engine_name = "damaged/engine";
 constexpr const char* surplus_engine_name = "damaged/engine.surplus";
 
 constexpr std::size_t forgotten_bytes_max = 1u << 20;
-constexpr std::ptrdiff_t damaged_files_max = 16;
+constexpr std::size_t damaged_files_max = 16;
 
 std::string in(const std::string& directory, const char* name) { return directory + "/" + name; }
-
-bool exists(const std::string& path) {
-  std::error_code ignored;
-  return fs::exists(fs::symlink_status(path, ignored));
-}
 
 std::unexpected<Error> failed(const std::error_code& error, std::string what) {
   return std::unexpected(storage_error(error.value(), std::move(what)));
@@ -44,8 +40,12 @@ std::unexpected<Error> failed(const std::error_code& error, std::string what) {
 // Creates `path` and its missing parents, each durable in its own parent.
 Status make_directories(const fs::path& path) {
   std::error_code error;
-  if (fs::is_directory(path, error)) return {};
-  if (exists(path)) return fail(ErrorCode::not_empty, path.string() + " is not a directory");
+  const fs::file_status found = fs::status(path, error);
+  if (!fs::status_known(found)) return failed(error, "looking at " + path.string());
+  if (fs::is_directory(found)) return {};
+  if (fs::exists(found) || fs::is_symlink(path, error)) {
+    return fail(ErrorCode::not_empty, path.string() + " is not a directory");
+  }
   const fs::path parent = fs::absolute(path).lexically_normal().parent_path();
   if (auto status = make_directories(parent); !status) return status;
   if (!fs::create_directory(path, error) && error) {
@@ -64,31 +64,23 @@ bool is_ours(const std::string& name, bool interrupted) {
           name == std::string(identity_name) + ".tmp" || name == std::string(marker_name) + ".tmp");
 }
 
-Status check_nothing_foreign(const std::string& path) {
-  const bool interrupted = exists(in(path, marker_name)) || exists(in(path, marker_name) + ".tmp");
-  std::error_code error;
-  fs::directory_iterator entry(path, error);
-  for (; !error && entry != fs::directory_iterator(); entry.increment(error)) {
-    const std::string name = entry->path().filename().string();
-    if (!is_ours(name, interrupted)) {
-      return fail(ErrorCode::not_empty,
-                  std::string(path)
-                      .append(" holds other files (\"")
-                      .append(name)
-                      .append("\"); choose a directory that is empty or new"));
-    }
+Status check_unused(const std::string& path) {
+  const auto names = names_in(path);
+  if (!names) return std::unexpected(names.error());
+  if (names->contains(identity_name)) {
+    const auto identity = DataDirectory::inspect(path);
+    return fail(ErrorCode::not_empty,
+                path + " is a data directory already, of " +
+                    (identity ? identity->owner.to_string() : identity.error().message()) +
+                    "; start greyd on it, or choose another directory");
   }
-  if (error) return failed(error, "listing " + path);
-  return {};
-}
-
-Status refuse_if_initialised(const std::string& path) {
-  if (!exists(in(path, identity_name))) return {};
-  const auto identity = DataDirectory::inspect(path);
-  return fail(ErrorCode::not_empty,
-              path + " is a data directory already, of " +
-                  (identity ? identity->owner.to_string() : identity.error().message()) +
-                  "; start greyd on it, or choose another directory");
+  const bool interrupted =
+      names->contains(marker_name) || names->contains(std::string(marker_name) + ".tmp");
+  const auto other = std::ranges::find_if_not(
+      *names, [&](const std::string& name) { return is_ours(name, interrupted); });
+  if (other == names->end()) return {};
+  return fail(ErrorCode::not_empty, path + " holds other files (\"" + *other +
+                                        "\"); choose a directory that is empty or new");
 }
 
 Result<FileDescriptor> take_lock(const std::string& path) {
@@ -124,6 +116,13 @@ std::unexpected<Error> foreign(const std::string& path, const DirectoryOwner& fo
   return fail(ErrorCode::storage_foreign, std::move(what));
 }
 
+Status rename_durably(const std::string& directory, const char* from, const char* to) {
+  std::error_code error;
+  fs::rename(in(directory, from), in(directory, to), error);
+  if (error) return failed(error, "renaming " + in(directory, from));
+  return sync_directory(directory);
+}
+
 Status remove_durably(const std::string& directory, const char* name) {
   std::error_code error;
   fs::remove_all(in(directory, name), error);
@@ -135,11 +134,13 @@ Status remove_durably(const std::string& directory, const char* name) {
 
 Result<DirectoryIdentity> DataDirectory::inspect(const std::string& path) {
   const std::string file = in(path, identity_name);
-  if (!exists(file)) {
+  const auto names = names_in(path);
+  if (!names) return std::unexpected(names.error());
+  if (!names->contains(identity_name)) {
     std::string reason = path + " does not exist";
-    if (exists(in(path, marker_name))) {
+    if (names->contains(marker_name)) {
       reason = path + ": an earlier init was interrupted; run it again";
-    } else if (exists(path)) {
+    } else if (std::error_code ignored; fs::exists(path, ignored)) {
       reason = path + " has no file \"identity\"";
     }
     reason += "; if this node's disk was lost: greyd init --replace";
@@ -164,16 +165,26 @@ Status write_identity(const std::string& path, const DirectoryIdentity& identity
   return write_file_durably(path, identity_name, text);
 }
 
+// Under another name, or half an engine would be taken for one that need not be made.
+Status make_engine_if_gone(const std::string& path,
+                           const DataDirectory::CreateEngine& create_engine) {
+  const auto names = names_in(path);
+  if (!names) return std::unexpected(names.error());
+  if (names->contains(engine_name)) return {};
+  if (auto status = remove_durably(path, unfinished_engine_name); !status) return status;
+  if (auto status = create_engine(in(path, unfinished_engine_name)); !status) return status;
+  return rename_durably(path, unfinished_engine_name, engine_name);
+}
+
 /// `replaces`: a disk that is lost.
 Status make_directory(const std::string& path, const DirectoryIdentity& identity, bool replaces,
                       const DataDirectory::CreateEngine& create_engine) {
   if (auto status = check_owner(identity.owner); !status) return status;
   if (auto status = make_directories(path); !status) return status;
-  if (auto status = refuse_if_initialised(path); !status) return status;
-  if (auto status = check_nothing_foreign(path); !status) return status;
+  if (auto status = check_unused(path); !status) return status;
   const auto lock = take_lock(path);
   if (!lock) return std::unexpected(lock.error());
-  if (auto status = refuse_if_initialised(path); !status) return status;  // just now, by another
+  if (auto status = check_unused(path); !status) return status;  // another may have been first
 
   if (auto status = write_file_durably(path, marker_name, ""); !status) return status;
   if (auto status = remove_durably(path, engine_name); !status) return status;
@@ -198,7 +209,9 @@ Status DataDirectory::replace(const std::string& path, const DirectoryOwner& own
   constexpr std::int64_t ns_per_ms = 1'000'000;
   const auto incarnation =
       static_cast<std::uint64_t>(std::max<std::int64_t>(0, unix_ns / ns_per_ms));
-  if (!exists(in(path, identity_name))) {
+  const auto names = names_in(path);
+  if (!names) return std::unexpected(names.error());
+  if (!names->contains(identity_name)) {
     return make_directory(path, {owner, incarnation, unix_ns}, true, create_engine);
   }
   const auto lock = take_lock(path);
@@ -207,18 +220,16 @@ Status DataDirectory::replace(const std::string& path, const DirectoryOwner& own
   if (!identity) return std::unexpected(identity.error());
   if (identity->owner != owner) return foreign(path, identity->owner, owner);
   if (auto status = write_file_durably(path, forgotten_name, ""); !status) return status;
-  if (!exists(in(path, engine_name))) {
-    if (auto status = create_engine(in(path, engine_name)); !status) return status;
-    if (auto status = sync_directory(path); !status) return status;
-  }
+  if (auto status = make_engine_if_gone(path, create_engine); !status) return status;
   identity->incarnation = std::max(identity->incarnation, incarnation);
   return write_identity(path, *identity);
 }
 
-bool DataDirectory::memory_lost() const { return exists(in(path_, forgotten_name)); }
-
 Status DataDirectory::end_memory_loss() {
-  return memory_lost() ? remove_durably(path_, forgotten_name) : Status();
+  if (!memory_lost_) return {};
+  Status removed = remove_durably(path_, forgotten_name);
+  memory_lost_ = !removed;
+  return removed;
 }
 
 Result<std::string> DataDirectory::lost_memory() const {
@@ -226,9 +237,10 @@ Result<std::string> DataDirectory::lost_memory() const {
 }
 
 Status DataDirectory::note_memory_loss(const std::string& line) {
+  const bool was_lost = std::exchange(memory_lost_, true);
   std::string text;
   if (!line.empty()) {
-    if (memory_lost()) {
+    if (was_lost) {
       const auto known = lost_memory();
       // Too much to remember it piece by piece, or everything already.
       if (!known || known->empty() || known->size() + line.size() >= forgotten_bytes_max) {
@@ -245,26 +257,20 @@ Status DataDirectory::note_memory_loss(const std::string& line) {
 
 namespace {
 
-Status rename_durably(const std::string& directory, const char* from, const char* to) {
-  std::error_code error;
-  fs::rename(in(directory, from), in(directory, to), error);
-  if (error) return failed(error, "renaming " + in(directory, from));
-  return sync_directory(directory);
-}
-
 /// What an interrupted replace_engine() has left. The new engine is whole before the old one goes,
 /// and the loss is noted before that; without that note an empty engine is never taken.
 Status complete_replacement(const std::string& path) {
-  if (exists(in(path, new_engine_name))) {
-    const bool was_under_way = !exists(in(path, engine_name)) && exists(in(path, forgotten_name));
+  const auto names = names_in(path);
+  if (!names) return std::unexpected(names.error());
+  if (names->contains(new_engine_name)) {
+    const bool was_under_way = !names->contains(engine_name) && names->contains(forgotten_name);
     if (Status status = was_under_way ? rename_durably(path, new_engine_name, engine_name)
                                       : remove_durably(path, new_engine_name);
         !status) {
       return status;
     }
   }
-  return exists(in(path, surplus_engine_name)) ? remove_durably(path, surplus_engine_name)
-                                               : Status();
+  return names->contains(damaged_name) ? remove_durably(path, surplus_engine_name) : Status();
 }
 
 Status make_damaged_directory(const std::string& path) {
@@ -282,7 +288,9 @@ Status DataDirectory::replace_engine(const CreateEngine& create_engine) {
   if (auto status = create_engine(in(path_, new_engine_name)); !status) return status;
   if (auto status = sync_directory(path_); !status) return status;
   if (auto status = make_damaged_directory(path_); !status) return status;
-  const bool has_one = exists(in(path_, damaged_engine_name));
+  const auto kept = names_in(in(path_, damaged_name));
+  if (!kept) return std::unexpected(kept.error());
+  const bool has_one = kept->contains(engine_name);
   if (auto status =
           rename_durably(path_, engine_name, has_one ? surplus_engine_name : damaged_engine_name);
       !status) {
@@ -293,10 +301,10 @@ Status DataDirectory::replace_engine(const CreateEngine& create_engine) {
 
 Status DataDirectory::keep_damaged(const std::string& engine_file) const {
   if (auto status = make_damaged_directory(path_); !status) return status;
+  const auto kept = names_in(in(path_, damaged_name));
+  if (!kept) return std::unexpected(kept.error());
+  if (kept->size() >= damaged_files_max) return {};
   std::error_code error;
-  const fs::directory_iterator kept(in(path_, damaged_name), error);
-  if (error) return failed(error, "listing " + in(path_, damaged_name));
-  if (std::distance(begin(kept), end(kept)) >= damaged_files_max) return {};
   fs::create_hard_link(engine_path() + "/" + engine_file,
                        in(path_, damaged_name) + "/" + engine_file, error);
   if (error && error != std::errc::file_exists) return failed(error, "keeping " + engine_file);
@@ -312,7 +320,9 @@ Result<DataDirectory> DataDirectory::open(const std::string& path, const Directo
   if (!identity) return std::unexpected(identity.error());
   if (identity->owner != expected) return foreign(path, identity->owner, expected);
   if (auto status = complete_replacement(path); !status) return std::unexpected(status.error());
-  if (!exists(in(path, engine_name))) {
+  const auto names = names_in(path);
+  if (!names) return std::unexpected(names.error());
+  if (!names->contains(engine_name)) {
     return fail(ErrorCode::storage_corrupt,
                 in(path, engine_name) +
                     " is gone; `greyd init --replace` makes another, and the node's data come back "
@@ -322,7 +332,8 @@ Result<DataDirectory> DataDirectory::open(const std::string& path, const Directo
   if (auto status = write_identity(path, *identity); !status) {
     return std::unexpected(status.error());
   }
-  return DataDirectory(path, std::move(*lock), std::move(*identity));
+  return DataDirectory(path, std::move(*lock), std::move(*identity),
+                       names->contains(forgotten_name));
 }
 
 }  // namespace grey::storage

@@ -8,10 +8,10 @@
 //   engine/       the storage engine's own
 //   initialising  there while init is under way, so that an interrupted one can be done again
 //   forgotten     there until the node has noted that it has lost its memory: its disk was
-//   replaced,
-//                 or files of its engine were damaged. Text: what is lost; empty: everything
+//                 replaced, or files of its engine were damaged. Text: what; empty: everything
 //   damaged/      files of the engine that were damaged, for people
 //   engine.new    there while another engine takes the place of a damaged one
+//   engine.tmp    there while one is made in place of one that is gone
 //
 // Blocking; for the start of a node. Not thread-safe.
 #pragma once
@@ -56,7 +56,7 @@ class DataDirectory {
   /// Of this start: its incarnation was never used before.
   const DirectoryIdentity& identity() const noexcept { return identity_; }
   /// What the engine holds may be older than what this node has said to others.
-  bool memory_lost() const;
+  bool memory_lost() const noexcept { return memory_lost_; }
   /// What exactly: the lines that note_memory_loss() was given. Empty: nobody knows, so everything.
   /// Of a directory whose memory_lost().
   Result<std::string> lost_memory() const;
@@ -75,12 +75,16 @@ class DataDirectory {
   Status keep_damaged(const std::string& engine_file) const;
 
  private:
-  DataDirectory(std::string path, FileDescriptor lock, DirectoryIdentity identity)
-      : path_(std::move(path)), lock_(std::move(lock)), identity_(std::move(identity)) {}
+  DataDirectory(std::string path, FileDescriptor lock, DirectoryIdentity identity, bool memory_lost)
+      : path_(std::move(path)),
+        lock_(std::move(lock)),
+        identity_(std::move(identity)),
+        memory_lost_(memory_lost) {}
 
   std::string path_;
   FileDescriptor lock_;
   DirectoryIdentity identity_;
+  bool memory_lost_;
 };
 
 }  // namespace grey::storage

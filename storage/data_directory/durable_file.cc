@@ -5,6 +5,8 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
+
 #include "base/system_message.h"
 
 namespace grey::storage {
@@ -89,6 +91,20 @@ Status write_file_durably(const std::string& directory, const std::string& name,
   if (std::rename(temporary.c_str(), path.c_str()) != 0)
     return failed_by_errno("renaming to " + path);
   return sync_directory(directory);
+}
+
+Result<FileNames> names_in(const std::string& directory) {
+  FileNames names;
+  std::error_code error;
+  std::filesystem::directory_iterator entry(directory, error);
+  if (error == std::errc::no_such_file_or_directory || error == std::errc::not_a_directory) {
+    return names;
+  }
+  for (; !error && entry != end(entry); entry.increment(error)) {
+    names.insert(entry->path().filename());
+  }
+  if (error) return std::unexpected(storage_error(error.value(), "listing " + directory));
+  return names;
 }
 
 Status sync_directory(const std::string& directory) {

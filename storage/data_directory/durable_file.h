@@ -1,6 +1,7 @@
 // Small files written so that a crash leaves the old content or the new, never a mixture: temporary
 // file, fsync, rename, fsync of the directory.
 #pragma once
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -35,6 +36,10 @@ Result<std::string> read_file(const std::string& path, std::size_t bytes_max);
 /// Replaces the file `name` in `directory`. What a crash may leave behind is `name`.tmp.
 Status write_file_durably(const std::string& directory, const std::string& name,
                           std::string_view content);
+using FileNames = std::set<std::string>;
+/// What is in a directory; nothing if there is no such directory. Much rests on a file's absence,
+/// so every other failure to look is an error.
+Result<FileNames> names_in(const std::string& directory);
 /// Makes creations, renames and removals in `directory` durable.
 Status sync_directory(const std::string& directory);
 
