@@ -15,7 +15,8 @@ struct TextRule {
 constexpr TextRule text_rules[] = {
     {"does not exist (create_if_missing is false)", ErrorCode::storage_uninitialised,
      "there is no database here, or it was deleted"},
-    {"/LOCK:", ErrorCode::storage_locked, "another process has it open; stop that one first"},
+    {"/LOCK: Resource temporarily unavailable", ErrorCode::storage_locked,
+     "another process has it open; stop that one first"},
     {"lock hold by current process", ErrorCode::storage_locked, "this process has it open already"},
     {"Read-only file system", ErrorCode::storage_read_only, "mount it for writing"},
     {"Permission denied", ErrorCode::storage_read_only,
@@ -24,8 +25,15 @@ constexpr TextRule text_rules[] = {
      "check the owner and mode of the directory"},
     {"Disk quota exceeded", ErrorCode::storage_full, "free space or raise the quota"},
     {"File too large", ErrorCode::storage_full, "a file size limit applies (ulimit -f)"},
+    {"Too many open files", ErrorCode::storage_io, "raise the limit of open files (ulimit -n)"},
     {"exists (error_if_exists is true)", ErrorCode::not_empty, "there is a database already"},
 };
+
+// RocksDB also calls it corruption if it cannot learn the size of a table, for whatever reason
+// (DBImpl::CheckConsistency). Only one that is gone is a reason to give up the database.
+bool is_failure_to_look(std::string_view text) {
+  return text.contains("Can't access") && !text.contains("No such file or directory");
+}
 
 Error make(ErrorCode code, std::string_view what, const std::string& text,
            std::string_view advice) {
@@ -47,7 +55,7 @@ Error to_error(const rocksdb::Status& status, std::string_view what) {
   for (const auto& rule : text_rules) {
     if (text.find(rule.text) != std::string::npos) return make(rule.code, what, text, rule.advice);
   }
-  if (status.IsCorruption()) {
+  if (status.IsCorruption() && !is_failure_to_look(text)) {
     return make(ErrorCode::storage_corrupt, what, text,
                 "check the device; replace this replica's data from the others");
   }
