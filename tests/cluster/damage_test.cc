@@ -110,7 +110,7 @@ TEST_F(DamagedFiles, AManifestIsFoundAtTheStart) {
 }
 
 // The journal takes everything as ever: only RocksDB's own thread meets the error.
-TEST(Tables, ANodeThatCannotWriteOneStopsAndLosesNothing) {
+TEST(Tables, ANodeThatCannotWriteOneStopsAndComesBack) {
   Scene scene;
   ASSERT_NO_FATAL_FAILURE(scene.start_all());
   std::vector<fs::path> obstacles;

@@ -1,0 +1,63 @@
+// grey-file-faults: makes one call of greyd on its files fail after the other.
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "tests/file_faults/rig/stage.h"
+
+namespace {
+
+using namespace grey::file_faults;
+
+/// Returns how many faults broke a promise.
+int sweep(const Story& story, int each_max, const std::string& only) {
+  Stage stage(story);
+  std::vector<Fault> faults = faults_of(stage.count_calls(), each_max);
+  std::erase_if(faults, [&](const Fault& fault) { return !fault.to_string().contains(only); });
+  const std::string name(story.name);
+  int done = 0, struck = 0, wrong = 0;
+  for (const Fault& fault : faults) {
+    const Verdict verdict = stage.judge(fault);
+    struck += verdict.has_struck;
+    if (++done % 100 == 0)
+      std::fprintf(stderr, "%s: %d of %zu\n", name.c_str(), done, faults.size());
+    if (verdict.wrong.empty()) continue;
+    ++wrong;
+    std::fprintf(stderr, "wrong: %s: %s: %s\n", name.c_str(), fault.to_string().c_str(),
+                 verdict.wrong.c_str());
+  }
+  std::printf("%s: %d faults, %d struck, %d wrong\n", name.c_str(), done, struck, wrong);
+  std::fflush(stdout);
+  return wrong;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) try {
+  CLI::App app{"grey-file-faults: makes one call of greyd on its files fail after the other"};
+  app.footer(
+      "TMPDIR=/dev/shm makes it quick; with GREY_TRANSPORT=asio the journal's writes fail, too.\n"
+      "Exit status: 0 every promise was kept; 10 not so.");
+  std::vector<std::string> names;
+  for (const Story& story : stories()) names.emplace_back(story.name);
+  int each_max = 4;
+  std::string only;
+  app.add_option("stories", names, "what the node is doing; default: all")
+      ->check(CLI::IsMember(names));
+  app.add_option("--each", each_max, "of the calls of one kind on one kind of file, so many")
+      ->check(CLI::PositiveNumber)
+      ->capture_default_str();
+  app.add_option("--only", only, "faults whose names contain this: 'kill', 'read engine/N.sst'");
+  CLI11_PARSE(app, argc, argv);
+
+  int wrong = 0;
+  for (const Story& story : stories()) {
+    if (std::ranges::count(names, story.name) > 0) wrong += sweep(story, each_max, only);
+  }
+  return wrong == 0 ? 0 : 10;
+} catch (const Wrong& wrong) {
+  std::fprintf(stderr, "wrong without any fault: %s\n", wrong.what());
+  return 10;
+}
