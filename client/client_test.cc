@@ -424,6 +424,20 @@ TEST_F(ClientTest, StaleWindowsAndOverloadAreRetried) {
   EXPECT_EQ(cluster.store.repeated, 0);
 }
 
+TEST_F(ClientTest, AWriteWhoseAnswerCannotBeReadIsAskedAbout) {
+  {
+    const std::lock_guard lock(cluster.store.mutex);
+    cluster.store.answers_garbled = true;
+  }
+  connect(options());
+  error_code ec;
+  put("key", "v", ec);
+  EXPECT_FALSE(ec) << ec.message();
+  const std::lock_guard lock(cluster.store.mutex);
+  EXPECT_GE(cluster.store.resolves, 1);
+  EXPECT_EQ(cluster.store.applied.size(), 1u);
+}
+
 TEST_F(ClientTest, WhatCannotWorkSaysSo) {
   connect(options());
   error_code ec;

@@ -75,7 +75,8 @@ Action Flow::on_reply(const FlowReply& reply, MonotonicTime now) {
   phase_ = Phase::waiting;
   const Meaning meaning = meaning_of(attempt_, reply.end);
   if (meaning == Meaning::success) return on_success(reply, now);
-  if (meaning == Meaning::failure) {
+  // That a question about a write is refused says nothing of the write: others are asked.
+  if (meaning == Meaning::failure && !has_write_in_doubt()) {
     result_.version = reply.version;
     return finish(reply.end.code, std::string(reply.detail));
   }
@@ -157,8 +158,7 @@ Action Flow::on_wake(MonotonicTime now) {
 Action Flow::cancel(MonotonicTime) {
   cancelled_ = true;
   if (phase_ == Phase::sent) return {.submission = {}, .at = deadline_};
-  const bool in_doubt = doubt_ && type_ != OperationType::resolve;
-  return finish(in_doubt ? ErrorCode::outcome_unknown : ErrorCode::cancelled);
+  return finish(has_write_in_doubt() ? ErrorCode::outcome_unknown : ErrorCode::cancelled);
 }
 
 Action Flow::pause(MonotonicTime now) {
@@ -205,7 +205,7 @@ Action Flow::wait_for_nodes(MonotonicTime now) {
 }
 
 Action Flow::expire() {
-  if (doubt_ && type_ != OperationType::resolve) {
+  if (has_write_in_doubt()) {
     return finish(ErrorCode::outcome_unknown,
                   "no node could tell before the deadline; last: " + last_error_.message());
   }

@@ -164,6 +164,7 @@ class Flow {
   Action on_success(const FlowReply& reply, MonotonicTime now);
   Action expire();
   Action finish(ErrorCode code, std::string detail = {});
+  bool has_write_in_doubt() const noexcept { return doubt_ && type_ != OperationType::resolve; }
   bool is_tried(NodeId node) const noexcept;
   std::uint32_t reply_bytes_full();
 

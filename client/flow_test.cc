@@ -269,6 +269,20 @@ TEST(Flow, WhatOnlyTheCallerCanMendEndsAtOnce) {
   }
 }
 
+TEST(Flow, ARefusedQuestionSaysNothingOfTheWrite) {
+  Story story(OperationType::put);
+  const Submission write = story.last.submission;
+  story.silence();
+  story.reply(ErrorCode::unauthorised);
+  ASSERT_TRUE(story.sends(3, AttemptKind::resolve));
+  story.resolved(Outcome::applied);
+  EXPECT_TRUE(story.ends(ErrorCode::ok));
+
+  Story asked_by_the_caller(OperationType::resolve, write);
+  asked_by_the_caller.reply(ErrorCode::unauthorised);
+  EXPECT_TRUE(asked_by_the_caller.ends(ErrorCode::unauthorised));
+}
+
 TEST(Flow, WaitsForANodeAndSaysWhyNoneCame) {
   Story story(OperationType::put);
   story.guide.up.clear();
@@ -448,6 +462,9 @@ TEST(Flow, RandomStoriesKeepThePromises) {
                                         ErrorCode::going_away,
                                         static_cast<ErrorCode>(9999),
                                         ErrorCode::reply_too_large,
+                                        ErrorCode::bad_request,
+                                        ErrorCode::unknown_method,
+                                        ErrorCode::unauthorised,
                                         ErrorCode::not_all_replicas};
   Random random(5);
   for (int i = 0; i < 5'000; ++i) {

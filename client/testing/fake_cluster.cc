@@ -88,8 +88,10 @@ class FakeCluster::Node final : public rpc::RequestHandler {
   void on_request(const rpc::IncomingRequest& request, rpc::Responder responder) override {
     if (request.method == protocol::method::cluster_info) {
       Bytes head;
-      ClusterInfo info = cluster_.info();
-      info.self = id_;
+      ClusterInfo info = cluster_.info(id_);
+      const std::lock_guard lock(cluster_.store.mutex);
+      ++cluster_.store.topologies_told;
+      info.server_version = cluster_.store.server_version;
       encode_head(info, head);
       (void)responder.answer({.head = head, .value = {}});
       return;
@@ -228,6 +230,7 @@ class FakeCluster::Node final : public rpc::RequestHandler {
       reply.durability = protocol::Durability::async;
     }
     encode_head(reply, head);
+    if (code == ErrorCode::ok && cluster_.store.answers_garbled) head = "\xa1?";  // a text
     (void)responder.answer({code, {}, retry_after_ms, false}, {.head = head, .value = {}});
   }
 
@@ -258,6 +261,10 @@ class FakeCluster::Node final : public rpc::RequestHandler {
       is_remove = write.removes;
     }
     if (bad != ErrorCode::ok) return answer_write(responder, bad, {});
+    if (shared.wrong_epoch_left > 0) {
+      --shared.wrong_epoch_left;
+      return answer_write(responder, ErrorCode::wrong_epoch, {});
+    }
     if (shared.overloaded_left > 0) {
       --shared.overloaded_left;
       return answer_write(responder, ErrorCode::overloaded, {}, 5);
@@ -327,7 +334,7 @@ FakeCluster::~FakeCluster() {
   for (const auto& node : nodes_) node->end();
 }
 
-ClusterInfo FakeCluster::info() const {
+ClusterInfo FakeCluster::info(NodeId teller) const {
   ClusterInfo info;
   info.epoch = 1;
   info.cluster_id = "fake";
@@ -336,20 +343,24 @@ ClusterInfo FakeCluster::info() const {
   std::string host;
   {
     const std::lock_guard lock(host_mutex_);
-    host = host_;
+    host = hosts_.contains(teller) ? hosts_.at(teller) : "127.0.0.1";
   }
   for (const auto& node : nodes_) {
     info.nodes.push_back({node->id(), host + ":" + std::to_string(node->port()), "", ""});
   }
   info.round_seen = 7;
   info.value_bytes_max = store.value_bytes_max;
-  info.server_version = "fake";
+  info.self = teller;
   return info;
 }
 
 void FakeCluster::set_host(const std::string& host) {
+  for (const auto& node : nodes_) set_host(node->id(), host);
+}
+
+void FakeCluster::set_host(NodeId teller, const std::string& host) {
   const std::lock_guard lock(host_mutex_);
-  host_ = host;
+  hosts_[teller] = host;
 }
 
 std::vector<std::string> FakeCluster::endpoints() const {
@@ -377,7 +388,7 @@ void FakeCluster::restart_with_shards(NodeId node, std::uint16_t count) {
 
 NodeId FakeCluster::home_of(ByteView tenant, ByteView key) const {
   ClusterMap map;
-  GREY_CHECK(map.adopt(info()).has_value());
+  GREY_CHECK(map.adopt(info(1)).has_value());
   for (const auto& node : nodes_) map.set_up(node->id(), true);
   std::vector<NodeId> out;
   map.candidates(map.range_of(cluster::token_of(tenant, key)), MonotonicTime{}, out);

@@ -45,6 +45,10 @@ struct FakeStore {
   std::vector<protocol::Level> levels;      // of the reads
   ErrorCode applied_code = ErrorCode::ok;   // what applied writes are answered with
   bool answers_early = false;               // as async writes are
+  bool answers_garbled = false;             // those of applied writes
+  int wrong_epoch_left = 0;                 // submissions to be answered so
+  int topologies_told = 0;
+  std::string server_version = "fake";
   std::uint64_t value_bytes_max = 1u << 20;
 };
 
@@ -58,6 +62,8 @@ class FakeCluster {
   std::vector<std::string> endpoints() const;
   /// What the topology calls the host of every node from now on; 127.0.0.1 until then.
   void set_host(const std::string& host);
+  /// The same, in the topology that one node tells.
+  void set_host(NodeId teller, const std::string& host);
   void set_behaviour(NodeId node, Behaviour behaviour);
   /// Closes the node's connections and its listener; a later start() listens on the same port.
   void stop(NodeId node);
@@ -77,9 +83,9 @@ class FakeCluster {
 
  private:
   class Node;
-  protocol::ClusterInfo info() const;
+  protocol::ClusterInfo info(NodeId teller) const;
   mutable std::mutex host_mutex_;
-  std::string host_ = "127.0.0.1";
+  std::map<NodeId, std::string> hosts_;  // by teller
   std::vector<std::unique_ptr<Node>> nodes_;
 };
 
