@@ -155,7 +155,10 @@ void Links::on_state(Link& link, const rpc::ChannelState& state) {
   if (link.is_extra) return;
   if (link.node != 0) map_.set_up(link.node, up);
   last_up_ = transport_.now();
-  if (!up) return;
+  if (!up) {
+    has_lost_a_node_ = true;
+    return;
+  }
   ask(link);
   if (link.node == 0) return;
   reach_shards(link);
@@ -212,10 +215,12 @@ void Links::adopt(protocol::ClusterInfo info) {
     info_.server_version = std::move(info.server_version);
   }
   reconcile();
+  drop_seeds();
   if (changed) events_.on_topology();
 }
 
-// Makes the links those of the topology. Seeds have done their work then.
+// Makes the links those of the topology. One that is up stays where it is: while addresses are
+// changed node by node each tells others, and every new connection would end all the rest.
 void Links::reconcile() {
   std::map<NodeId, transport::Endpoint> wanted;
   for (const protocol::WireNode& node : info_.nodes) {
@@ -230,19 +235,23 @@ void Links::reconcile() {
     const auto target = wanted.find(node);
     if (target == wanted.end()) {
       gone.push_back(node);
-    } else if (target->second == links_.at(links.first)->endpoint) {
+    } else if (const Link& link = *links_.at(links.first);
+               link.up || link.endpoint == target->second) {
       wanted.erase(target);
     }
-  }
-  std::vector<std::uint64_t> seeds;
-  for (const auto& [id, link] : links_) {
-    if (link->node == 0) seeds.push_back(id);
   }
   for (const auto& [node, endpoint] : wanted) {
     if (by_node_.contains(node)) remove_node(node);
     add_node(node, endpoint);
   }
   for (const NodeId node : gone) remove_node(node);
+}
+
+void Links::drop_seeds() {
+  std::vector<std::uint64_t> seeds;
+  for (const auto& [id, link] : links_) {
+    if (link->node == 0) seeds.push_back(id);
+  }
   for (const std::uint64_t id : seeds) drop(id);
 }
 
@@ -254,6 +263,7 @@ void Links::watch() {
     } else if (now - last_up_ >= seeds_again_after) {
       start_seeds();
     }
+    if (std::exchange(has_lost_a_node_, false)) reconcile();
     // A seed that answered something else is asked again.
     for (const auto& [id, link] : links_) {
       if (link->node == 0 && link->up) ask(*link);

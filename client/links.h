@@ -76,6 +76,7 @@ class Links {
   void on_info(std::uint64_t link, const rpc::Reply& reply);
   void adopt(protocol::ClusterInfo info);
   void reconcile();
+  void drop_seeds();
   void watch();
 
   transport::Transport& transport_;
@@ -91,6 +92,7 @@ class Links {
   std::map<NodeId, NodeLinks> by_node_;  // of the topology
   Error last_error_;
   MonotonicTime last_up_{};
+  bool has_lost_a_node_ = false;  // since the last watch; its link may be at a former address
   transport::TimerId watch_ = 0;
 };
 

@@ -71,7 +71,6 @@ TEST_F(Names, OneThatMovesIsFollowed) {
   EXPECT_FALSE(written.wait(io).error);
 }
 
-// The link that brings the news is among those that are replaced.
 TEST_F(Names, NodesThatTheTopologyGivesAnotherOneAreFollowed) {
   server.set("grey.test", {"127.0.0.1"});
   server.set("old.grey.test", {"127.0.0.1"});
@@ -87,6 +86,45 @@ TEST_F(Names, NodesThatTheTopologyGivesAnotherOneAreFollowed) {
   cluster.stop(1);
   cluster.start(2);
   EXPECT_FALSE(put());
+}
+
+// As while a cluster's addresses are changed, one node after the other.
+TEST_F(Names, NodesThatTellDifferentOnesDoNotMakeTheClientGoBackAndForth) {
+  for (const char* name : {"grey.test", "old.grey.test", "new.grey.test"}) {
+    server.set(name, {"127.0.0.1"});
+  }
+  cluster.set_host("old.grey.test");
+  cluster.set_host(1, "new.grey.test");
+  Options with = named();
+  with.ping_interval = 60s;  // no connection is lost to a busy machine
+  connect(with);
+  for (int i = 0; i < 500; ++i) ASSERT_FALSE(put());
+  const std::lock_guard lock(cluster.store.mutex);
+  EXPECT_LE(cluster.store.topologies_told, 4) << "by the seed, and by each node";
+}
+
+TEST_F(Names, ANodeIsLookedForAtItsNewOneOnceItHasLeftTheOld) {
+  for (const char* name : {"grey.test", "old.grey.test", "new.grey.test"}) {
+    server.set(name, {"127.0.0.1"});
+  }
+  cluster.set_host("old.grey.test");
+  connect(named());
+  const auto await_answer = [&](NodeId node) {  // the test's time limit ends it
+    for (;; io.run_for(10ms)) {
+      Ending<StatusResult> status;
+      client->async_status(node, {}, status.handler());
+      if (!status.wait(io).error) return;
+    }
+  };
+  for (const NodeId node : {1, 2, 3}) await_answer(node);
+  cluster.set_host("new.grey.test");
+  cluster.stop(1);
+  cluster.start(1);
+  await_answer(1);
+  server.set("old.grey.test", {"127.0.0.77"});
+  cluster.stop(2);
+  cluster.start(2);
+  await_answer(2);
 }
 
 TEST_F(Names, OneThatNobodyKnowsIsNamedInTheError) {
