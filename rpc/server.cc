@@ -8,9 +8,6 @@
 
 namespace grey::rpc {
 namespace {
-// Peers beyond the connection limit that are told so at a time; more are just cut off.
-constexpr std::size_t refusals_at_once = 64;
-
 // Half a window is the most that one frame may take of it; with room for what sealing adds.
 constexpr std::uint32_t sealing_bytes_max = 64;
 }  // namespace

@@ -22,6 +22,9 @@
 
 namespace grey::rpc {
 
+/// Peers beyond the connection limit that are told so at a time; more are just cut off.
+inline constexpr std::size_t refusals_at_once = 64;
+
 /// 32 fresh bytes from a cryptographic source (in the simulator: from its seed).
 using RandomBytes = std::function<std::array<char, 32>()>;
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "apps/greyd/admin.h"
+#include "apps/greyd/descriptors.h"
 #include "apps/greyd/process.h"
 #include "apps/logging/node_log.h"
 #include "apps/node_disk/database.h"
@@ -223,11 +224,15 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
 
 }  // namespace
 
-Status run(const cluster::NodeConfig& config, const NodeSecrets& secrets) {
+Status run(cluster::NodeConfig config, const NodeSecrets& secrets) {
   const sigset_t signals = block_signals();  // before any thread exists
   ::signal(SIGPIPE, SIG_IGN);                // a reader of the log that has gone
   const SystemClock clock;
   logging::NodeLog log(log_options(config), clock);
+  if (Status fitted = fit_descriptors(config, log.logger()); !fitted) {
+    log.logger().error("{}", fitted.error().message());
+    return fitted;
+  }
   Suspicion suspicion;
   while (true) {
     Status ended = live({config, secrets, signals, log, clock}, suspicion);

@@ -14,7 +14,7 @@ Status initialise(const cluster::NodeConfig& config, bool replaces);
 
 /// Runs the node until SIGTERM or SIGINT (a second one does not wait), or until it fails. After
 /// damage in its database it mends that and begins again, with a new incarnation.
-Status run(const cluster::NodeConfig& config, const NodeSecrets& secrets);
+Status run(cluster::NodeConfig config, const NodeSecrets& secrets);
 
 /// Reads a whole file. Fails with file_error.
 Result<std::string> read_text_file(const std::string& path);

@@ -4,12 +4,13 @@ them, and the limit."""
 import json
 import resource
 import socket
+import subprocess
 import threading
 import time
 import unittest
 
 from scene import Case, Watch
-from harness import OK
+from harness import GREYCTL, OK
 from wire import HELLO_ACK, PING, PONG, Closed, frame, hello, pack, request
 
 STATUS = 2
@@ -102,6 +103,57 @@ class Idle(Case):
         alive.close()
         silent.close()
         watch.recovers()
+
+    def crowd(self, open_files):
+        """A node with that limit (soft:hard), and how many of 1,100 clients it lets in while it
+        has to begin new files."""
+        cluster = self.cluster(start=False)
+        node = cluster.nodes[0]
+        node.start(launcher=["prlimit", f"--nofile={open_files}"])
+        writer = subprocess.Popen([GREYCTL, "batch"], stdin=subprocess.PIPE,
+                                  stdout=subprocess.DEVNULL,
+                                  env=cluster.environment(GREY_ENDPOINTS=cluster.endpoints))
+        self.addCleanup(writer.wait)
+        self.addCleanup(writer.kill)
+
+        def puts(count, value):
+            return "".join(json.dumps({"op": "put", "key": str(i), "value": value}) + "\n"
+                           for i in range(count)).encode()
+
+        writer.stdin.write(puts(2000, "it connects for the first thousand"))
+        writer.stdin.flush()
+        self.eventually(lambda: cluster.greyctl("get", "0").code == OK)
+        inside = 0
+        for _ in range(1100):
+            connection = node.connect()
+            self.addCleanup(connection.close)
+            try:
+                connection.handshake()
+                connection.send(pack([PING, 1]))
+                while connection.receive()[0] != PONG:
+                    pass
+                inside += 1
+            except Closed:
+                pass  # and it does not hang up
+        writer.communicate(puts(30, "x" * 1_000_000), timeout=120)
+        self.assertEqual(writer.returncode, OK, node.log())
+        return node, inside
+
+    def test_the_usual_soft_limit_of_open_files_is_raised(self):
+        node, inside = self.crowd("1024:2048")
+        self.assertGreaterEqual(inside, 1020)
+        self.assertNotIn("is lowered", node.log())
+
+    def test_a_low_hard_limit_of_open_files_costs_clients_and_not_the_node(self):
+        node, inside = self.crowd("1024:1024")
+        self.assertGreaterEqual(inside, 200)
+        self.assertIn("limits.connections is lowered", node.log())
+
+    def test_a_limit_of_open_files_that_leaves_none_for_clients_is_refused(self):
+        node = self.cluster(start=False).nodes[0]
+        with self.assertRaisesRegex(AssertionError, "256 open files: raise that to"):
+            node.start(launcher=["prlimit", "--nofile=256"])
+        self.assertEqual(node.process.poll(), 1)
 
     def test_at_the_limit_clients_are_told_and_peers_get_in(self):
         cluster = self.cluster(nodes=3, extra="limits: {connections: 8}\n")

@@ -47,13 +47,13 @@ class Node:
         return [harness.GREYD, verb, "--config", self.cluster.config, "--node", str(self.number),
                 "--data-dir", self.data, *more]
 
-    def start(self, *more, **environment):
+    def start(self, *more, launcher=(), **environment):
         if not os.path.exists(os.path.join(self.data, "identity")):
             subprocess.run(self.command("init"), check=True, env=self.cluster.environment())
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(
-                self.command("run", "--listen", f"127.0.0.1:{self.port}", *more), stdout=log,
-                stderr=log, stdin=subprocess.DEVNULL, preexec_fn=end_with_parent,
+                [*launcher, *self.command("run", "--listen", f"127.0.0.1:{self.port}", *more)],
+                stdout=log, stderr=log, stdin=subprocess.DEVNULL, preexec_fn=end_with_parent,
                 env=self.cluster.environment(**environment))
         end = time.monotonic() + 30
         while True:

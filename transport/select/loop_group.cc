@@ -47,7 +47,7 @@ Result<std::unique_ptr<Listener>> LoopGroup::listen(const Endpoint& endpoint, St
                                                     Accept accept) {
   const auto take = std::make_shared<const Accept>(std::move(accept));
   auto listener = asio::SteeredListener::listen(
-      endpoint, {.loops = loops_.size()}, std::move(steer),
+      endpoint, {.loops = loops_.size(), .waiting_max = unsteered_max}, std::move(steer),
       [this, take](std::size_t loop, Descriptor descriptor) {
         const ChosenTransport& to = loops_[loop];
         to.transport->post_from_any_thread(

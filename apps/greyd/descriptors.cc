@@ -1,0 +1,55 @@
+#include "apps/greyd/descriptors.h"
+
+#include <spdlog/spdlog.h>
+#include <sys/resource.h>
+
+#include <cstdint>
+#include <string>
+
+#include "apps/admin/server.h"
+#include "base/check.h"
+#include "rpc/server.h"
+#include "storage/rocksdb/rocksdb_engine.h"
+#include "transport/select/loop_group.h"
+
+namespace grey::greyd {
+namespace {
+
+/// Peers are taken to have as many event loops as this node.
+std::uint64_t descriptors_beside_clients(const cluster::NodeConfig& config) {
+  constexpr std::uint64_t other_files = 96;  // journal, values, merges' output, directories
+  constexpr std::uint64_t own_of_a_loop = 16;
+  const auto tables = static_cast<std::uint64_t>(storage::RocksDbOptions().open_files_max);
+  const std::uint64_t links = 2 * protocol::lane_count * (config.topology.nodes.size() - 1);
+  const std::uint64_t strangers = rpc::ServerOptions().handshakes_max + rpc::refusals_at_once;
+  const std::uint64_t unsteered = config.cores > 1 ? transport::LoopGroup::unsteered_max : 0;
+  return tables + other_files + admin::ServerOptions().connections_max + unsteered +
+         config.cores * (own_of_a_loop + links + strangers);
+}
+
+std::uint64_t raise_descriptor_limit() {
+  rlimit limit{};
+  GREY_CHECK(::getrlimit(RLIMIT_NOFILE, &limit) == 0);
+  const rlimit raised{limit.rlim_max, limit.rlim_max};
+  const bool is_raised =
+      limit.rlim_cur < limit.rlim_max && ::setrlimit(RLIMIT_NOFILE, &raised) == 0;
+  return is_raised ? raised.rlim_cur : limit.rlim_cur;
+}
+
+}  // namespace
+
+Status fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log) {
+  const std::uint64_t limit = raise_descriptor_limit();
+  const std::uint64_t reserved = descriptors_beside_clients(config);
+  const std::uint64_t wanted = reserved + config.connections_max;
+  if (wanted <= limit) return {};
+  const std::string advice = "the process may have " + std::to_string(limit) +
+                             " open files: raise that to " + std::to_string(wanted) +
+                             " (ulimit -n, LimitNOFILE)";
+  if (reserved >= limit) return fail(ErrorCode::config_bad_value, advice);
+  config.connections_max = static_cast<std::uint32_t>(limit - reserved);
+  log.warn("limits.connections is lowered to {}, since {}", config.connections_max, advice);
+  return {};
+}
+
+}  // namespace grey::greyd

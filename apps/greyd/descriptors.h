@@ -1,0 +1,16 @@
+// Clients must not use up the process's file descriptors: a node that cannot open its next file
+// stops, and all nodes have the same clients.
+#pragma once
+#include <spdlog/fwd.h>
+
+#include "base/error.h"
+#include "cluster/config/node_config.h"
+
+namespace grey::greyd {
+
+/// Raises the process's soft limit of open files to the hard one, as systemd.exec(5) asks of
+/// programs that do not use select(). If that is still too few, lowers `config.connections_max` and
+/// warns. Fails with config_bad_value if there is room for no client at all.
+Status fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log);
+
+}  // namespace grey::greyd
