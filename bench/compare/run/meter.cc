@@ -64,8 +64,8 @@ void Meter::begin_measured(MonotonicTime now) {
   machine_time_ = machine_time();
 }
 
-// During the load: a clock that it has lowered is back two milliseconds after it. That takes less
-// than a thousandth of the generator's time.
+// During the load: a clock that it has lowered is soon back. That takes less than a thousandth of
+// the generator's time.
 void Meter::look_at_clock(MonotonicTime now) {
   next_look_at_clock_ = now + std::chrono::milliseconds(10);
   clock_ghz_.push_back(bench::clock_ghz());
