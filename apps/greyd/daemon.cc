@@ -5,11 +5,9 @@
 
 #include <algorithm>
 #include <atomic>
-#include <fstream>
 #include <functional>
 #include <limits>
 #include <memory>
-#include <sstream>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -239,14 +237,6 @@ Status run(cluster::NodeConfig config, const NodeSecrets& secrets) {
     if (suspicion.reason.empty()) return ended;
     log.logger().warn("service has ended; it begins again after a look for damaged files");
   }
-}
-
-Result<std::string> read_text_file(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::ostringstream text;
-  if (in) text << in.rdbuf();
-  if (!in) return fail(ErrorCode::file_error, "cannot read '" + path + "'");
-  return text.str();
 }
 
 }  // namespace grey::greyd

@@ -1,7 +1,5 @@
 // The life of a greyd process: data directory, transport, engine, node; signals in, exit code out.
 #pragma once
-#include <string>
-
 #include "apps/greyd/node_secrets.h"
 #include "base/error.h"
 #include "cluster/config/node_config.h"
@@ -15,8 +13,5 @@ Status initialise(const cluster::NodeConfig& config, bool replaces);
 /// Runs the node until SIGTERM or SIGINT (a second one does not wait), or until it fails. After
 /// damage in its database it mends that and begins again, with a new incarnation.
 Status run(cluster::NodeConfig config, const NodeSecrets& secrets);
-
-/// Reads a whole file. Fails with file_error.
-Result<std::string> read_text_file(const std::string& path);
 
 }  // namespace grey::greyd

@@ -13,6 +13,7 @@
 #include "apps/greyd/node_secrets.h"
 #include "apps/greyd/peer_check.h"
 #include "base/environment.h"
+#include "base/whole_file.h"
 #include "cluster/config/load.h"
 #include "cluster/config/setting.h"
 
@@ -74,7 +75,7 @@ struct Command {
       return grey::fail(grey::ErrorCode::usage,
                         "which configuration? give --config FILE or GREY_CONFIG");
     }
-    const auto text = grey::greyd::read_text_file(config_path);
+    const auto text = grey::read_whole_file(config_path);
     if (!text) return std::unexpected(text.error());
     const SettingLayer layers[] = {flags,
                                    grey::cluster::layer_of_environment(grey::environment_variable)};

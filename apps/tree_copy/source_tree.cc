@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 #include "base/check.h"
+#include "base/whole_file.h"
 
 namespace grey::tree_copy {
 
@@ -19,15 +19,18 @@ Result<SourceTree> scan_tree(const std::string& root) {
   if (!fs::is_directory(root, error)) {
     return fail(ErrorCode::file_error, "'" + root + "' is not a directory");
   }
-  fs::recursive_directory_iterator it(root, fs::directory_options::skip_permission_denied, error);
-  if (error) return fail(ErrorCode::file_error, "'" + root + "': " + error.message());
-  for (const fs::recursive_directory_iterator end; it != end; it.increment(error)) {
-    if (error) return fail(ErrorCode::file_error, "'" + root + "': " + error.message());
+  fs::recursive_directory_iterator it(root, error);
+  for (const fs::recursive_directory_iterator end; !error && it != end; it.increment(error)) {
     const std::string path = it->path().lexically_relative(root).generic_string();
     std::error_code entry_error;
     const fs::file_status status = it->status(entry_error);  // of a link: of what it points to
     if (fs::is_directory(status)) {
-      if (it->is_symlink(entry_error)) tree.skipped.push_back(path + ": a link to a directory");
+      if (it->is_symlink(entry_error)) {
+        tree.skipped.push_back(path + ": a link to a directory");
+      } else if (const fs::directory_iterator inside(it->path(), entry_error); entry_error) {
+        tree.skipped.push_back(path + ": " + entry_error.message());
+        it.disable_recursion_pending();
+      }
       continue;
     }
     if (!fs::is_regular_file(status)) {
@@ -42,20 +45,14 @@ Result<SourceTree> scan_tree(const std::string& root) {
     tree.files.push_back({path, bytes});
     tree.bytes += bytes;
   }
+  if (error) return fail(ErrorCode::file_error, "'" + root + "': " + error.message());
   std::sort(tree.files.begin(), tree.files.end(),
             [](const SourceFile& a, const SourceFile& b) { return a.path < b.path; });
   return tree;
 }
 
 Result<std::string> read_file(const std::string& root, const std::string& path) {
-  std::ifstream in(root + "/" + path, std::ios::binary);
-  std::ostringstream content;
-  content << in.rdbuf();
-  // An empty file sets failbit on the destination only; a missing one on the source.
-  if (in.bad() || !in.is_open()) {
-    return fail(ErrorCode::file_error, "cannot read '" + root + "/" + path + "'");
-  }
-  return std::move(content).str();
+  return read_whole_file(root + "/" + path);
 }
 
 Status write_file(const std::string& root, const std::string& path, const std::string& content) {
