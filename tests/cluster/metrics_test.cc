@@ -187,6 +187,11 @@ TEST_F(MetricExercises, EveryRowOfTheProcessMoves) {
   move({"grey_transport_accept_pauses_total"}, [&] {
     ASSERT_TRUE(succeeded(scene_.cluster.terminate(1)));
     ASSERT_TRUE(succeeded(scene_.cluster.start(1)));
+    // It raises the limit before it locks its directory, and then has its database to open.
+    for (pid_t holder = 0; holder != node(1).pid; std::this_thread::sleep_for(milliseconds(1))) {
+      ASSERT_TRUE(scene_.all_alive());
+      std::ifstream(node(1).data_dir + "/lock") >> holder;
+    }
     ASSERT_EQ(::prlimit(node(1).pid, RLIMIT_NOFILE, &few, nullptr), 0);
     ASSERT_TRUE(scene_.wait_until_whole());
     const auto crowd = connect(node(1).port, 100);
