@@ -38,8 +38,8 @@ Result<std::string> value_of(const DataArguments& arguments) {
   if (arguments.has_value && arguments.has_file) {
     return std::unexpected(usage("give the value or --file, not both"));
   }
-  if (arguments.has_file && arguments.file != "-") return read_whole_file(arguments.file);
-  if (arguments.has_file || (arguments.has_value && arguments.value == "-")) return read_stdin();
+  if (arguments.has_file) return read_value(arguments.file);
+  if (arguments.has_value && arguments.value == "-") return read_value("-");
   if (!arguments.has_value) {
     return std::unexpected(usage("no value: give it, or --file FILE, or - to read stdin"));
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/system_message.h"
+#include "base/whole_file.h"
 #include "protocol/data_messages.h"
 
 namespace grey::ctl {
@@ -16,33 +17,12 @@ namespace {
 constexpr std::size_t line_bytes_max =
     6 * (protocol::limit::value_bytes + protocol::limit::key_bytes) + 1024;
 
-Result<std::string> read_stream(std::FILE* stream, const std::string& name) {
-  std::string out;
-  char buffer[64 * 1024];
-  for (std::size_t got = 0; (got = std::fread(buffer, 1, sizeof buffer, stream)) > 0;) {
-    out.append(buffer, got);
-    if (out.size() > protocol::limit::value_bytes) {
-      return fail(ErrorCode::value_too_large, name + ": a value has at most 64 MiB");
-    }
-  }
-  if (std::ferror(stream) != 0) {
-    return fail(ErrorCode::file_error, "cannot read " + name + ": " + system_message(errno));
-  }
-  return out;
-}
-
 }  // namespace
 
-Result<std::string> read_whole_file(const std::string& path) {
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"),
-                                                             &std::fclose);
-  if (file == nullptr) {
-    return fail(ErrorCode::file_error, "cannot read '" + path + "': " + system_message(errno));
-  }
-  return read_stream(file.get(), "'" + path + "'");
+Result<std::string> read_value(const std::string& path) {
+  return path == "-" ? read_whole_stream(stdin, "stdin", protocol::limit::value_bytes)
+                     : read_whole_file(path, protocol::limit::value_bytes);
 }
-
-Result<std::string> read_stdin() { return read_stream(stdin, "stdin"); }
 
 Result<LineReader> LineReader::open(const std::string& path) {
   const bool is_stdin = path == "-";

@@ -9,9 +9,9 @@
 
 namespace grey::ctl {
 
-/// Fails with file_error, naming the path and the reason; with value_too_large beyond 64 MiB.
-Result<std::string> read_whole_file(const std::string& path);
-Result<std::string> read_stdin();
+/// "-" is stdin. Fails with file_error, naming the path and the reason; with value_too_large beyond
+/// 64 MiB.
+Result<std::string> read_value(const std::string& path);
 
 /// Lines of a file, which may be longer than memory is large. None may be longer than the largest
 /// value is in JSON.

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "apps/greyctl/commands.h"
-#include "apps/greyctl/input.h"
 #include "base/environment.h"
+#include "base/whole_file.h"
 
 namespace {
 
@@ -97,7 +97,7 @@ ConfigFile find_config(const std::string& flag) {
 
 Result<Layer> read_config(const ConfigFile& file) {
   if (!file.exists) return Layer();
-  const auto text = read_whole_file(file.path);
+  const auto text = read_config_file(file.path);
   if (!text) return std::unexpected(text.error());
   return settings_of_file(*text, file.path);
 }

@@ -75,7 +75,7 @@ struct Command {
       return grey::fail(grey::ErrorCode::usage,
                         "which configuration? give --config FILE or GREY_CONFIG");
     }
-    const auto text = grey::read_whole_file(config_path);
+    const auto text = grey::read_config_file(config_path);
     if (!text) return std::unexpected(text.error());
     const SettingLayer layers[] = {flags,
                                    grey::cluster::layer_of_environment(grey::environment_variable)};

@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/whole_file.h"
+#include "protocol/data_messages.h"
 
 namespace grey::tree_copy {
 
@@ -52,7 +53,7 @@ Result<SourceTree> scan_tree(const std::string& root) {
 }
 
 Result<std::string> read_file(const std::string& root, const std::string& path) {
-  return read_whole_file(root + "/" + path);
+  return read_whole_file(root + "/" + path, protocol::limit::value_bytes);
 }
 
 Status write_file(const std::string& root, const std::string& path, const std::string& content) {

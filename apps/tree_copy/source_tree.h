@@ -28,7 +28,7 @@ struct SourceTree {
 /// could form cycles), as are sockets, devices and what cannot be read. Fails with file_error.
 Result<SourceTree> scan_tree(const std::string& root);
 
-/// The file's whole content. Fails with file_error.
+/// The file's whole content. Fails with file_error, and with value_too_large beyond 64 MiB.
 Result<std::string> read_file(const std::string& root, const std::string& path);
 /// Writes below `root`, making directories; refuses paths that would leave it. Fails with
 /// file_error.

@@ -22,6 +22,18 @@ TEST(SourceTree, FilesAreReadWhole) {
   EXPECT_FALSE(read_file(root.path(), "missing"));
 }
 
+TEST(SourceTree, AFileThatNoValueCouldHoldIsNotReadIntoMemory) {
+  const storage::TemporaryDirectory root;
+  ASSERT_TRUE(write_file(root.path(), "image", ""));
+  std::filesystem::resize_file(root / "image", 64u << 20);
+  EXPECT_TRUE(read_file(root.path(), "image").has_value());
+  std::filesystem::resize_file(root / "image", (64u << 20) + 1);
+  const auto content = read_file(root.path(), "image");
+  ASSERT_FALSE(content.has_value());
+  EXPECT_EQ(content.error().code, ErrorCode::value_too_large);
+  EXPECT_THAT(content.error().detail, testing::HasSubstr("image"));
+}
+
 // This one opens, and its first read fails with EIO.
 TEST(SourceTree, AReadThatFailsIsNotTheEndOfTheFile) {
   EXPECT_FALSE(read_file("/proc/self", "mem"));
