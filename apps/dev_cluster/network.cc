@@ -1,7 +1,5 @@
 #include "apps/dev_cluster/network.h"
 
-#include <sys/resource.h>
-
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -14,6 +12,7 @@
 
 #include "apps/dev_cluster/forwarder.h"
 #include "base/check.h"
+#include "base/descriptor_limit.h"
 
 namespace grey::dev {
 
@@ -21,14 +20,6 @@ namespace {
 
 using boost::asio::ip::tcp;
 using boost::system::error_code;
-
-// Two for each connection: more nodes need more than a process has at first.
-void allow_many_descriptors() {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
 
 /// The port at which one node reaches another.
 class Passage {
@@ -107,7 +98,7 @@ Network::~Network() {
 }
 
 Result<std::unique_ptr<Network>> Network::make(const std::vector<std::uint16_t>& ports) {
-  allow_many_descriptors();
+  raise_descriptor_limit();  // it takes two for each connection
   std::unique_ptr<Network> network(new Network);
   Inside& inside = *network->inside_;
   const auto count = static_cast<std::uint32_t>(ports.size());

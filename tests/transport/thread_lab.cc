@@ -1,13 +1,13 @@
 #include "tests/transport/thread_lab.h"
 
 #include <gtest/gtest.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <condition_variable>
 #include <mutex>
 
 #include "base/check.h"
+#include "base/descriptor_limit.h"
 #include "tests/transport/raw_socket.h"
 
 namespace grey::transport {
@@ -24,13 +24,6 @@ class RawRudePeer final : public RudePeer {
  private:
   RawSocket socket_;
 };
-
-void raise_descriptor_limit() {
-  rlimit limit{};
-  getrlimit(RLIMIT_NOFILE, &limit);
-  limit.rlim_cur = limit.rlim_max;
-  setrlimit(RLIMIT_NOFILE, &limit);
-}
 
 // Asks on the loop's thread, again and again; answered once.
 class Question {
