@@ -1,13 +1,12 @@
 #include "apps/greyd/descriptors.h"
 
 #include <spdlog/spdlog.h>
-#include <sys/resource.h>
 
 #include <cstdint>
 #include <string>
 
 #include "apps/admin/server.h"
-#include "base/check.h"
+#include "base/descriptor_limit.h"
 #include "rpc/server.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "transport/select/loop_group.h"
@@ -17,23 +16,14 @@ namespace {
 
 /// Peers are taken to have as many event loops as this node.
 std::uint64_t descriptors_beside_clients(const cluster::NodeConfig& config) {
-  constexpr std::uint64_t other_files = 96;  // journal, values, merges' output, directories
-  constexpr std::uint64_t own_of_a_loop = 16;
+  constexpr std::uint64_t other_files = 96;    // journal, values, merges' output, directories
+  constexpr std::uint64_t own_of_a_loop = 32;  // with those that it is accepting or closing
   const auto tables = static_cast<std::uint64_t>(storage::RocksDbOptions().open_files_max);
   const std::uint64_t links = 2 * protocol::lane_count * (config.topology.nodes.size() - 1);
   const std::uint64_t strangers = rpc::ServerOptions().handshakes_max + rpc::refusals_at_once;
-  const std::uint64_t unsteered = config.cores > 1 ? transport::LoopGroup::unsteered_max : 0;
+  const std::uint64_t unsteered = config.cores > 1 ? transport::LoopGroup::unsteered_max() : 0;
   return tables + other_files + admin::ServerOptions().connections_max + unsteered +
          config.cores * (own_of_a_loop + links + strangers);
-}
-
-std::uint64_t raise_descriptor_limit() {
-  rlimit limit{};
-  GREY_CHECK(::getrlimit(RLIMIT_NOFILE, &limit) == 0);
-  const rlimit raised{limit.rlim_max, limit.rlim_max};
-  const bool is_raised =
-      limit.rlim_cur < limit.rlim_max && ::setrlimit(RLIMIT_NOFILE, &raised) == 0;
-  return is_raised ? raised.rlim_cur : limit.rlim_cur;
 }
 
 }  // namespace

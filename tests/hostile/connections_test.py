@@ -1,8 +1,10 @@
 """Connections that only take up room: bytes that trickle in, peers that say nothing, thousands of
 them, and the limit."""
 
+import contextlib
 import json
 import resource
+import signal
 import socket
 import subprocess
 import threading
@@ -154,6 +156,50 @@ class Idle(Case):
         with self.assertRaisesRegex(AssertionError, "256 open files: raise that to"):
             node.start(launcher=["prlimit", "--nofile=256"])
         self.assertEqual(node.process.poll(), 1)
+
+    def burst(self, node, count, with_hello):
+        """So many connections that are all there when the node looks next."""
+        connections = []
+        node.process.send_signal(signal.SIGSTOP)
+        for _ in range(count):
+            connections.append(node.connect())
+            self.addCleanup(connections[-1].close)
+            if with_hello:
+                connections[-1].send(hello())
+        node.process.send_signal(signal.SIGCONT)
+        return connections
+
+    def all_get_in_at_once(self, cores):
+        node = self.cluster(extra=f"cores: {cores}\n").nodes[0]
+        refused = 0
+        for connection in self.burst(node, 500, with_hello=True):
+            try:
+                self.assertEqual(connection.receive()[0], HELLO_ACK)
+            except Closed:
+                refused += 1
+        self.assertEqual(refused, 0)
+
+    def test_clients_that_come_at_once_are_not_taken_for_silent_ones(self):
+        self.all_get_in_at_once(cores=1)
+
+    def test_clients_that_come_at_once_are_not_taken_for_silent_ones_by_several_loops(self):
+        self.all_get_in_at_once(cores=2)
+
+    def descriptors_of_a_burst(self, cores, with_hello):
+        cluster = self.cluster(nodes=3, extra=f"cores: {cores}\nlimits: {{connections: 8}}\n")
+        node = cluster.nodes[0]
+        with contextlib.suppress(Closed):
+            self.burst(node, 3000, with_hello)[-1].receive()
+        return node.descriptor_slots()
+
+    def test_a_silent_burst_leaves_descriptors_for_files(self):
+        self.assertLessEqual(self.descriptors_of_a_burst(cores=1, with_hello=False), 256)
+
+    def test_a_burst_beyond_the_limit_leaves_descriptors_for_files(self):
+        self.assertLessEqual(self.descriptors_of_a_burst(cores=1, with_hello=True), 256)
+
+    def test_a_burst_does_not_pile_up_before_several_loops(self):
+        self.assertLessEqual(self.descriptors_of_a_burst(cores=2, with_hello=True), 512)
 
     def test_at_the_limit_clients_are_told_and_peers_get_in(self):
         cluster = self.cluster(nodes=3, extra="limits: {connections: 8}\n")

@@ -85,6 +85,10 @@ class Node:
     def descriptors(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))
 
+    def descriptor_slots(self):
+        """The most descriptors that it has ever had, rounded up to a power of two."""
+        return int(self._proc("status").split("FDSize:")[1].split()[0])
+
     def processor_ticks(self):
         fields = self._proc("stat").rsplit(")", 1)[1].split()
         return int(fields[11]) + int(fields[12])

@@ -26,6 +26,8 @@ namespace {
 constexpr auto look_again_delay = std::chrono::milliseconds(5);
 // When the machine is out of descriptors: the connection stays in the backlog.
 constexpr auto shortage_delay = std::chrono::milliseconds(50);
+// When the loops are behind: likewise.
+constexpr auto behind_delay = std::chrono::milliseconds(1);
 
 }  // namespace
 
@@ -73,15 +75,20 @@ class SteeredListener::Impl {
   using WaitingPointer = std::shared_ptr<Waiting>;
 
   void accept() {
+    if (std::cmp_greater(passage_.use_count(), options_.passages_max)) return rest(behind_delay);
     acceptor_.async_accept([this](const error_code& error, net::ip::tcp::socket socket) {
       if (!error) {
         take(std::move(socket));
         return accept();
       }
       // Of one connection, or a shortage: either way a short rest does no harm.
-      rest_.expires_after(shortage_delay);
-      rest_.async_wait([this](const error_code&) { accept(); });
+      rest(shortage_delay);
     });
+  }
+
+  void rest(Duration delay) {
+    rest_.expires_after(delay);
+    rest_.async_wait([this](const error_code&) { accept(); });
   }
 
   void take(net::ip::tcp::socket socket) {
@@ -127,7 +134,7 @@ class SteeredListener::Impl {
     connection->socket.non_blocking(false, error);
     connection->socket.native_non_blocking(false, error);
     const int descriptor = connection->socket.release(error);
-    if (!error) deliver_(loop, Descriptor(descriptor));
+    if (!error) deliver_(loop, Descriptor(descriptor), passage_);
   }
 
   std::size_t next_loop() noexcept { return turn_++ % options_.loops; }
@@ -135,6 +142,7 @@ class SteeredListener::Impl {
   const SteeringOptions options_;
   const Steer steer_;
   const Deliver deliver_;
+  const Passage passage_ = std::make_shared<char>();  // its other owners are on their way
   Endpoint local_;
   net::io_context context_{1};
   net::ip::tcp::acceptor acceptor_{context_};

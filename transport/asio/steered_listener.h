@@ -26,6 +26,7 @@ struct SteeringOptions {
   std::size_t loops = 1;
   Duration wait_max = std::chrono::milliseconds(200);  // for the first bytes of a connection
   std::size_t waiting_max = 1024;                      // connections waited for at once
+  std::size_t passages_max = 16;  // with so many on their way to loops, no more is accepted
 };
 
 class SteeredListener {
@@ -33,8 +34,10 @@ class SteeredListener {
   /// Which loop (taken modulo their number) a connection belongs to that began with these bytes
   /// (at most first_bytes_max); nothing: it takes more to tell. On the listener's thread.
   using Steer = std::function<std::optional<std::size_t>(std::string_view first_bytes)>;
+  /// Kept while a connection is on its way; destroyed on any thread, also after the listener.
+  using Passage = std::shared_ptr<const void>;
   /// Takes a connected, blocking socket for that loop. On the listener's thread.
-  using Deliver = std::function<void(std::size_t loop, Descriptor descriptor)>;
+  using Deliver = std::function<void(std::size_t loop, Descriptor descriptor, Passage passage)>;
 
   static constexpr std::size_t first_bytes_max = 8192;
 

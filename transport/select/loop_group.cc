@@ -43,16 +43,25 @@ void LoopGroup::stop() {
   for (const ChosenTransport& loop : loops_) loop.transport->stop();
 }
 
+std::size_t LoopGroup::unsteered_max() noexcept {
+  constexpr asio::SteeringOptions options;
+  return options.waiting_max + options.passages_max;
+}
+
 Result<std::unique_ptr<Listener>> LoopGroup::listen(const Endpoint& endpoint, Steer steer,
                                                     Accept accept) {
   const auto take = std::make_shared<const Accept>(std::move(accept));
   auto listener = asio::SteeredListener::listen(
-      endpoint, {.loops = loops_.size(), .waiting_max = unsteered_max}, std::move(steer),
-      [this, take](std::size_t loop, Descriptor descriptor) {
+      endpoint, {.loops = loops_.size()}, std::move(steer),
+      [this, take](std::size_t loop, Descriptor descriptor,
+                   asio::SteeredListener::Passage passage) {
         const ChosenTransport& to = loops_[loop];
         to.transport->post_from_any_thread(
-            [take, loop, &adopt = to.adopt, descriptor = std::move(descriptor)]() mutable {
+            [take, loop, &adopt = to.adopt, &transport = *to.transport,
+             descriptor = std::move(descriptor), passage = std::move(passage)]() mutable {
               if (auto stream = adopt(std::move(descriptor))) (*take)(loop, std::move(stream));
+              // It has arrived when the loop has looked at what it says.
+              transport.post_after_poll([passage = std::move(passage)] {});
             });
       });
   if (!listener) return std::unexpected(listener.error());

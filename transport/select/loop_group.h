@@ -35,8 +35,8 @@ class LoopGroup {
   /// Ends them all; from any thread.
   void stop();
 
-  /// So many connections at most wait in a listener for their first bytes.
-  static constexpr std::size_t unsteered_max = 1024;
+  /// So many connections at most are accepted by a listener and have not reached their loops.
+  static std::size_t unsteered_max() noexcept;
   /// Accepts for all loops, until the listener is destroyed (which waits for its thread);
   /// connections that are on their way to a loop then still arrive. The group outlives it. Fails as
   /// Transport::listen() does.

@@ -96,7 +96,7 @@ class Steering : public ::testing::TestWithParam<TransportKind> {
     options.loops = 2;
     auto made = asio::SteeredListener::listen(
         {"127.0.0.1", 0}, options, by_digit,
-        [this](std::size_t loop, Descriptor d) { (loop == 0 ? a_ : b_).take(std::move(d)); });
+        [this](std::size_t loop, Descriptor d, auto) { (loop == 0 ? a_ : b_).take(std::move(d)); });
     ASSERT_TRUE(made.has_value()) << made.error().message();
     listener_ = *std::move(made);
   }
@@ -184,8 +184,8 @@ TEST_P(Steering, ConnectionsThatWaitEndWithTheListener) {
 
 TEST_P(Steering, AnAddressInUseIsAClearError) {
   listen({});
-  const auto again =
-      asio::SteeredListener::listen(listener_->local_endpoint(), {}, by_digit, [](auto, auto) {});
+  const auto again = asio::SteeredListener::listen(listener_->local_endpoint(), {}, by_digit,
+                                                   [](auto, auto, auto) {});
   ASSERT_FALSE(again.has_value());
   EXPECT_EQ(again.error().code, ErrorCode::address_in_use);
 }

@@ -66,15 +66,16 @@ void Acceptor::detached() {
 }
 
 void Acceptor::advance() {
-  if (accepting_ || rest_timer_ != 0) return;
-  io_uring_sqe* entry = next_entry();
-  io_uring_prep_multishot_accept(entry, descriptor(), nullptr, nullptr, SOCK_CLOEXEC);
-  launch(entry, 0);
-  accepting_ = true;
+  if (rest_timer_ != 0) return;
+  for (; accepts_ < accepts_max; ++accepts_) {
+    io_uring_sqe* entry = next_entry();
+    io_uring_prep_accept(entry, descriptor(), nullptr, nullptr, SOCK_CLOEXEC);
+    launch(entry, 0);
+  }
 }
 
-void Acceptor::completed(unsigned, int result, std::uint32_t flags) {
-  if ((flags & IORING_CQE_F_MORE) == 0) accepting_ = false;
+void Acceptor::completed(unsigned, int result, std::uint32_t) {
+  --accepts_;
   if (result >= 0) {
     if (!has_owner_ || !loop().running()) {
       ::close(result);

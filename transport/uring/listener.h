@@ -1,4 +1,5 @@
-// A listening socket with one multishot accept in the ring.
+// A listening socket with a few accepts in the ring. A multishot one would take the whole backlog
+// in one turn, a descriptor for each, before its owner has heard or refused any of them (ADR 0043).
 #pragma once
 #include <memory>
 
@@ -9,6 +10,8 @@ namespace grey::transport::uring {
 
 class Acceptor final : public Resource {
  public:
+  /// Connections that one turn of the loop takes at most.
+  static constexpr unsigned accepts_max = 8;
   /// How long accepting rests when the system is out of descriptors or memory.
   static constexpr Duration rest = std::chrono::milliseconds(100);
 
@@ -27,7 +30,7 @@ class Acceptor final : public Resource {
   const Endpoint local_;
   AcceptCallback on_accept_;
   bool has_owner_ = true;
-  bool accepting_ = false;  // an accept is in the ring
+  unsigned accepts_ = 0;  // in the ring
   TimerId rest_timer_ = 0;
 };
 

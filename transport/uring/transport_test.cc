@@ -310,6 +310,7 @@ TEST(Uring, ReceivesSendsAndTimersAllocateNothingOnceWarm) {
   std::uint64_t before = 0, after = 0;
   TimerId timer = 0;
   const auto count = [&] {
+    if (plays == warm + measured) return;  // stop() lets the turn end
     transport->cancel(timer);
     timer = transport->schedule_after(seconds(60), [] {});
     if (++plays == warm) before = heap_allocations();
