@@ -11,8 +11,12 @@ namespace {
 
 using namespace grey::file_faults;
 
-/// Returns how many faults broke a promise.
-int sweep(const Story& story, int each_max, const std::string& only) {
+struct Totals {
+  int faults = 0;
+  int wrong = 0;  // that broke a promise
+};
+
+void sweep(const Story& story, int each_max, const std::string& only, Totals& totals) {
   Stage stage(story);
   std::vector<Fault> faults = faults_of(stage.count_calls(), each_max);
   std::erase_if(faults, [&](const Fault& fault) { return !fault.to_string().contains(only); });
@@ -30,7 +34,8 @@ int sweep(const Story& story, int each_max, const std::string& only) {
   }
   std::printf("%s: %d faults, %d struck, %d wrong\n", name.c_str(), done, struck, wrong);
   std::fflush(stdout);
-  return wrong;
+  totals.faults += done;
+  totals.wrong += wrong;
 }
 
 }  // namespace
@@ -39,7 +44,7 @@ int main(int argc, char** argv) try {
   CLI::App app{"grey-file-faults: makes one call of greyd on its files fail after the other"};
   app.footer(
       "TMPDIR=/dev/shm makes it quick; with GREY_TRANSPORT=asio the journal's writes fail, too.\n"
-      "Exit status: 0 every promise was kept; 10 not so.");
+      "Exit status: 0 every promise was kept; 10 not so; 1 no fault matches --only.");
   std::vector<std::string> names;
   for (const Story& story : stories()) names.emplace_back(story.name);
   int each_max = 4;
@@ -52,11 +57,15 @@ int main(int argc, char** argv) try {
   app.add_option("--only", only, "faults whose names contain this: 'kill', 'read engine/N.sst'");
   CLI11_PARSE(app, argc, argv);
 
-  int wrong = 0;
+  Totals totals;
   for (const Story& story : stories()) {
-    if (std::ranges::count(names, story.name) > 0) wrong += sweep(story, each_max, only);
+    if (std::ranges::count(names, story.name) > 0) sweep(story, each_max, only, totals);
   }
-  return wrong == 0 ? 0 : 10;
+  if (totals.faults == 0) {
+    std::fprintf(stderr, "no fault's name contains '%s'\n", only.c_str());
+    return 1;
+  }
+  return totals.wrong == 0 ? 0 : 10;
 } catch (const Wrong& wrong) {
   std::fprintf(stderr, "wrong without any fault: %s\n", wrong.what());
   return 10;
