@@ -67,6 +67,15 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
     p->remove_share *= 0.1 * random.unit();
     return p;
   }
+  if (kind == "cramped") {
+    // One of those that may have several keys: writes of one key never meet in the room.
+    constexpr std::string_view others[] = {"hostile", "wide", "home"};
+    auto p = draw(others[random.below(std::size(others))], random);
+    p->kind = kind;
+    p->is_cramped = true;
+    ++p->keys;
+    return p;
+  }
   Profile p = base_profile(random);
   p.kind = kind;
   p.draw_options(random);

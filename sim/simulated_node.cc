@@ -70,6 +70,7 @@ void SimulatedNode::boot() {
   options.coordinator.incarnation = incarnation_;
   options.coordinator.use_home = profile_.use_home;
   if (!profile_.is_patient) options.coordinator.patience_max = {};
+  if (profile_.is_cramped) options.coordinator.small_values_bytes_max = 1;
   options.coordinator.step_timeout = profile_.step_timeout;
   options.coordinator.bugs = bugs_;
   options.replica.epoch = ring_.topology().epoch;

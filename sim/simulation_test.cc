@@ -52,6 +52,7 @@ std::vector<Block> blocks() {
   for (std::uint64_t i = 0; i < 2; ++i) {
     out.push_back({"home", i, seeds_per_block / 2});
     out.push_back({"busy", i, seeds_per_block / 2});
+    out.push_back({"cramped", i, seeds_per_block / 5});
   }
   out.push_back({"calm", 0});
   return out;

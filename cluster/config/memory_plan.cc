@@ -69,15 +69,21 @@ MemoryPlan divide(std::uint64_t budget, std::uint64_t peers, std::uint64_t value
   plan.peer_data_stream_bytes = std::min(mib / 2, link / 32);
   plan.peer_stream_bytes =
       link - 3 * plan.peer_other_bytes - plan.peer_queue_bytes - plan.peer_data_stream_bytes;
+  plan.large_value_bytes_min = plan.peer_data_stream_bytes / 2;
+  // A value takes two of the links. Half of a bulk lane is left to repair, and to a third replica
+  // that is behind.
+  const std::uint64_t pairs = std::max<std::uint64_t>(peers / 2, 1);
+  plan.small_values_bytes = pairs * plan.peer_queue_bytes;
+  plan.large_values_bytes = pairs * plan.peer_stream_bytes / 2;
   plan.reply_values_bytes = tenth;
 
   pool(Pool::engine) = engine;
   plan.block_cache_bytes = engine / 4;
   plan.memtable_bytes = engine / 4;
   plan.read_results_bytes = engine / 4;
-  // An eighth, and once more in the write that joins several.
-  plan.uncommitted_bytes = std::min(32 * mib, engine / 8);
-  if (value_bytes_max > plan.uncommitted_bytes) plan.uncommitted_bytes = engine / 8;
+  // An eighth at most, and once more in the write that joins several. Each of three homes has a
+  // value under way here, and may send its next before that is durable.
+  plan.uncommitted_bytes = std::min(std::max(32 * mib, 6 * value_bytes_max), engine / 8);
 
   // The rest: caches, work and what connections keep.
   const std::uint64_t state = budget - 5 * tenth - engine;
@@ -133,8 +139,7 @@ Room find_shortage(const MemoryPlan& plan, const NodeConfig& config) {
        plan.peer_stream_bytes},
       {"limits.value_bytes", "bytes of a value that is answered", value,
        pool(Pool::egress) - plan.answers_spare_bytes},
-      {"limits.value_bytes", "bytes of a value that is written", value,
-       std::max(plan.uncommitted_bytes, pool(Pool::engine) / 8)},
+      {"limits.value_bytes", "bytes of a value that is written", value, pool(Pool::engine) / 8},
       {"limits.value_bytes", "bytes of values in two answers of replicas", 2 * value,
        plan.reply_values_bytes},
   };

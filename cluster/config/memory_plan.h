@@ -49,6 +49,11 @@ struct MemoryPlan {
   std::uint64_t peer_data_stream_bytes = 0;  // data lane
   std::uint64_t peer_stream_bytes = 0;       // bulk lane
   std::uint64_t peer_other_bytes = 0;        // the control lane's of both kinds, the bulk queue
+  std::uint64_t large_value_bytes_min = 0;
+
+  // Values of writes on their way to replicas that the links have room for.
+  std::uint64_t small_values_bytes = 0;
+  std::uint64_t large_values_bytes = 0;
 
   std::uint64_t reply_values_bytes = 0;  // values in answers of replicas, at the coordinator
 

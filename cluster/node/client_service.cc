@@ -122,7 +122,8 @@ void ClientService::on_request(const rpc::IncomingRequest& request, rpc::Respond
   }
   operation.key.assign(request.tenant, key, token_of(request.tenant, key));
   shared_->askers.emplace(begun_ + arrived_.size(), std::move(responder), operation.kind,
-                          operation.wants_value, executor_.now(), request.deadline);
+                          operation.wants_value, request.reply_bytes_max, executor_.now(),
+                          request.deadline);
   if (arrived_.size() == fetched_together_max) return run_arrived();
   run_soon();
 }
@@ -157,6 +158,12 @@ void ClientService::Shared::answer(std::uint64_t number, const OperationResult& 
   if (result.stages) {
     figures.note_slow();
     slow(asker.kind, result.error, *result.stages);
+  }
+  // Of two reasons the one that tells the client more: it then asks for fewer at a time.
+  if (result.dropped_value_bytes > asker.reply_bytes_max && asker.kind == OperationKind::get &&
+      asker.wants_value) {
+    (void)asker.responder.refuse(ErrorCode::reply_too_large);
+    return;
   }
   answer_operation(asker.kind, asker.wants_value, result, head, asker.responder);
 }

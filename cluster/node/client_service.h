@@ -46,6 +46,7 @@ class ClientService {
     rpc::Responder responder;
     OperationKind kind;
     bool wants_value;
+    std::uint32_t reply_bytes_max;
     MonotonicTime arrived;
     MonotonicTime deadline;
   };

@@ -126,6 +126,15 @@ void shards_share_a_node(Watcher& watcher) {
   watcher.pass(w, 1s);
 }
 
+void values_are_large(Watcher& watcher) {
+  NodeWorld w;
+  boot_all(w, watcher);
+  const auto client = w.client_of(1);
+  const SharedBytes value(Bytes(1u << 20, 'v'));
+  for (int i = 0; i < 12; ++i) w.put(*client, "key" + std::to_string(i), value, nullptr);
+  watcher.pass(w, 1s);
+}
+
 void ranges_get_busy(Watcher& watcher) {
   NodeWorld w;
   boot_all(w, watcher);
@@ -489,7 +498,8 @@ TEST(MetricExercises, EveryRowMoves) {
        {clients_at_work, nodes_come_and_go, an_outcome_stays_unknown, too_many_clients, disks_fail,
         a_peer_keeps_failing, a_majority_is_slow, the_queues_are_full, more_than_fits,
         a_disk_stands_still, clients_are_particular, clients_list, shards_share_a_node,
-        replicas_differ, keys_are_removed, everything_is_scrubbed, ranges_get_busy, a_key_is_hot}) {
+        replicas_differ, keys_are_removed, everything_is_scrubbed, ranges_get_busy, a_key_is_hot,
+        values_are_large}) {
     scenario(watcher);
     watcher.forget();
   }

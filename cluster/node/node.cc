@@ -53,6 +53,11 @@ StoreNodeOptions store_options(const NodeConfig& config, const MemoryPlan& plan,
   options.coordinator.reply_values_bytes_max = plan.reply_values_bytes;
   options.coordinator.operations_max = plan.operations_max;
   options.coordinator.operation_bytes_max = plan.operation_bytes;
+  options.coordinator.large_value_bytes_min = plan.large_value_bytes_min;
+  options.coordinator.small_values_bytes_max =
+      std::min(options.coordinator.small_values_bytes_max, plan.small_values_bytes);
+  options.coordinator.large_values_bytes_max =
+      std::min(options.coordinator.large_values_bytes_max, plan.large_values_bytes);
   options.replica.uncommitted_bytes_max = plan.uncommitted_bytes;
   options.replica.memory_lost = environment.memory_lost;
   // Each shard has its part of what the node may do.
@@ -500,7 +505,7 @@ PeerLinkOptions Node::link_options() {
   room_of(protocol::Lane::control) = {plan_.peer_other_bytes, plan_.peer_other_bytes};
   room_of(protocol::Lane::data) = {plan_.peer_queue_bytes, plan_.peer_data_stream_bytes};
   room_of(protocol::Lane::bulk) = {plan_.peer_other_bytes, plan_.peer_stream_bytes};
-  options.bulk_value_bytes_min = plan_.peer_data_stream_bytes / 2;
+  options.bulk_value_bytes_min = plan_.large_value_bytes_min;
   options.channel.connection.budget = &budget_;
   options.channel.backoff.cap = std::chrono::milliseconds(500);
   options.channel.random = environment_.random_bytes;

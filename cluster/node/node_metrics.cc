@@ -196,6 +196,9 @@ constexpr NodeMetric table[] = {
       "Writes that waited for their key and needed no round of their own: overtaken, or a failed "
       "CAS"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().shared_writes)); }},
+    {{"grey_paced_writes_total", counter, "",
+      "Writes that waited until the values of others had reached the replicas"},
+     [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().paced_writes)); }},
     {{"grey_outcomes_unknown_total", counter, "", "Operations whose outcome stayed unknown"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().unknown)); }},
     {{"grey_expiry_writes_total", counter, "",

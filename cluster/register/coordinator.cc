@@ -85,9 +85,7 @@ void Coordinator::start(OperationHandle handle, OperationRequest&& request, Mono
 
   if (const ErrorCode error = check_request(running.operation.request(), options_.epoch);
       error != ErrorCode::ok) {
-    OperationResult refused;
-    refused.error = error;
-    end(handle, std::move(refused), now);
+    refuse(handle, error, now);
   } else if (const std::uint64_t seen = std::max(home.round_seen, highest_round_);
              !window_is_near(running.operation.request(), seen)) {
     OperationResult refused;
@@ -104,7 +102,8 @@ void Coordinator::start(OperationHandle handle, OperationRequest&& request, Mono
 }
 
 void Coordinator::run_ready(MonotonicTime now) {
-  while (!ready_.empty()) {
+  while (!ready_.empty() || (waiting_for_room() > 0 && run_next_with_room(now))) {
+    if (ready_.empty()) continue;
     OperationHandle handle = ready_.front();
     ready_.pop_front();
     Running* running = operations_.find(handle);
@@ -135,15 +134,15 @@ void Coordinator::run_write(OperationHandle handle, Running& running, MonotonicT
                      is_majority_connected(home.replicas);
   const bool wanted = home.state == HomeRange::State::idle && may_acquire(home, now);
   if (renew || wanted) acquire(request.placement.range, home, now);
-  switch (home.state) {
-    case HomeRange::State::acquiring:
-      home.waiting.push_back(handle);
-      return watch(handle, running);
-    case HomeRange::State::held:
-      return execute(handle, running, first_step_at_home(running.operation, home), now);
-    case HomeRange::State::idle:
-      return execute(handle, running, running.operation.begin_prepare(), now);
+  if (home.state == HomeRange::State::acquiring) {
+    home.waiting.push_back(handle);
+    return watch(handle, running);
   }
+  if (!ask_for_room(handle, running, now)) return;
+  execute(handle, running,
+          home.state == HomeRange::State::held ? first_step_at_home(running.operation, home)
+                                               : running.operation.begin_prepare(),
+          now);
 }
 
 Step Coordinator::first_step_at_home(Operation& operation, const HomeRange& home) {
@@ -174,6 +173,7 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step step, M
       return end(handle, running.operation.take_result(), now);
     case Step::Kind::wait:
       if (step.hurry) wait_shortly(running, now);
+      if (running.operation.waits_for_all()) leave_room(handle, running);
       break;
     case Step::Kind::turn:
       ++running.step;
@@ -355,6 +355,7 @@ void Coordinator::take_answer(OperationHandle handle, Running& running, std::siz
     ++counters_.replies_dropped;
     OperationResult refused;
     refused.error = ErrorCode::overloaded;
+    refused.dropped_value_bytes = static_cast<std::uint32_t>(reply.record.value.size());
     return end(handle, std::move(refused), now);
   }
   const Step step = running.operation.on_reply(replica, reply);
@@ -453,6 +454,7 @@ void Coordinator::end(OperationHandle handle, OperationResult&& result, Monotoni
   Running& running = *ended;
   count_reply_values(running, 0);
   operation_bytes_ -= running.request_bytes;
+  leave_room(handle, running);
   const OperationRequest& request = running.operation.request();
   HomeRange& home = running.home;
   home.round_seen = std::max(home.round_seen, running.operation.round_seen());
@@ -477,6 +479,12 @@ void Coordinator::end(OperationHandle handle, OperationResult&& result, Monotoni
         EndedStages{std::move(running.stages), now, request.placement.replicas, request.key});
   }
   environment_.finish(handle, std::move(result));
+}
+
+void Coordinator::refuse(OperationHandle handle, ErrorCode error, MonotonicTime now) {
+  OperationResult refused;
+  refused.error = error;
+  end(handle, std::move(refused), now);
 }
 
 // For repair. A majority has the record; who was asked in vain may not.
@@ -546,6 +554,7 @@ void Coordinator::check_invariants() const {
   GREY_CHECK(turns == turns_.size());
   GREY_CHECK(waiting == waiting_for_turn_ && waiting == in_lines);
   GREY_CHECK(answered_early == answered_early_);
+  check_room();
   for (const auto& [token, home] : ranges_) {
     const bool named = home.promise.epoch != 0;
     GREY_CHECK((home.state == HomeRange::State::idle) != named);

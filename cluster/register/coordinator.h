@@ -25,6 +25,7 @@
 #include "cluster/register/patience.h"
 #include "cluster/register/range_map.h"
 #include "cluster/register/timer_queue.h"
+#include "flowcontrol/work_window.h"
 
 namespace grey::cluster {
 
@@ -112,6 +113,11 @@ struct CoordinatorOptions {
   /// overloaded. They outlive the connections that asked for them.
   std::size_t operations_max = 65'536;
   std::size_t operation_bytes_max = 1u << 30;
+  /// Values of writes that have begun and are not chosen; further writes wait, for half of their
+  /// time at most, and then end as overloaded. Large values travel apart and hold up no small ones.
+  std::size_t small_values_bytes_max = 4u << 20;
+  std::size_t large_values_bytes_max = 8u << 20;  // what time_for_value() expects in a step_timeout
+  std::size_t large_value_bytes_min = 256u << 10;
   /// Async writes that run on after their answers; beyond it such a write is answered as any other.
   std::size_t early_answers_max = 1024;
   bool use_home = true;  // false: every write prepares its own ballot
@@ -123,6 +129,7 @@ struct CoordinatorCounters {
   std::uint64_t finished = 0;
   std::uint64_t fast_writes = 0;    // applied in one round
   std::uint64_t shared_writes = 0;  // answered by a round of another write of their key
+  std::uint64_t paced_writes = 0;   // that waited for room for their values
   std::uint64_t prepares = 0;
   std::uint64_t read_rounds = 0;
   std::uint64_t wider_reads = 0;     // that asked more than a majority in the end
@@ -196,6 +203,10 @@ class Coordinator final : private BallotSource {
   std::size_t operation_bytes() const noexcept { return operation_bytes_; }
   /// Of those: operations that wait until another one of their key is over.
   std::size_t waiting_for_turn() const noexcept { return waiting_for_turn_; }
+  /// Of those: writes that wait until the values of others have reached the replicas.
+  std::size_t waiting_for_room() const noexcept {
+    return small_values_.waiting() + large_values_.waiting();
+  }
   /// Of those, async writes that have been answered.
   std::size_t answered_early() const noexcept { return answered_early_; }
   const CoordinatorCounters& counters() const noexcept { return counters_; }
@@ -216,6 +227,9 @@ class Coordinator final : private BallotSource {
           home(home_of_key),
           deadline(ends) {}
     ByteView name() const noexcept { return operation.request().key.packed; }
+    std::size_t value_bytes() const noexcept { return operation.request().value.size(); }
+
+    enum class Room : std::uint8_t { none, awaited, held };
 
     Operation operation;
     HomeRange& home;  // of its key; ranges stay where they are
@@ -228,6 +242,7 @@ class Coordinator final : private BallotSource {
     std::uint32_t step = 0;
     NameHash in_home_keys = {}, in_turns = {};  // of its key, once it has asked for the turn
     bool is_in_line = false;
+    Room room = Room::none;  // for its value
     std::uint8_t overtaken_in_vain = 0;
     std::uint64_t number = 0;    // of a write in a line: it was the so-manyth that was started here
     std::unique_ptr<Line> line;  // behind it, if it has the turn; mostly none
@@ -286,6 +301,7 @@ class Coordinator final : private BallotSource {
   Ballot home_ballot_of(const HomeRange& home) const;
   void count(const OperationRequest& request, const OperationResult& result);
   void end(OperationHandle handle, OperationResult&& result, MonotonicTime now);
+  void refuse(OperationHandle handle, ErrorCode error, MonotonicTime now);
   bool window_is_near(const OperationRequest& request, std::uint64_t round_seen);
   void note_lagging(const Running& running, const OperationResult& result);
   void after_write(const Running& running, const OperationResult& result);
@@ -306,6 +322,14 @@ class Coordinator final : private BallotSource {
   void fail_mismatched(Line& line, const OperationResult& shown, MonotonicTime now);
   void end_in_line(std::list<OperationHandle>& part, ErrorCode error, const Record& record,
                    MonotonicTime now);
+
+  flowcontrol::WorkWindow& room_for(const Running& running) noexcept;
+  /// False: it waits.
+  bool ask_for_room(OperationHandle handle, Running& running, MonotonicTime now);
+  void leave_room(OperationHandle handle, Running& running);
+  /// False if there is none.
+  bool run_next_with_room(MonotonicTime now);
+  void check_room() const;
 
   HomeRange& range_of(const Placement& placement);
   bool may_acquire(const HomeRange& home, MonotonicTime now) const;
@@ -336,6 +360,8 @@ class Coordinator final : private BallotSource {
   HomeKeys home_keys_;
   Patience read_patience_;
   Patience write_patience_;
+  flowcontrol::WorkWindow small_values_{options_.small_values_bytes_max};
+  flowcontrol::WorkWindow large_values_{options_.large_values_bytes_max};
   Latecomers latecomers_;
   Absences absences_;  // kept only from when a majority is missed
   // Patience has ended with this node's own replica, and it has not answered anything since. It

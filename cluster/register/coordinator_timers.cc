@@ -40,6 +40,7 @@ void Coordinator::on_timer(OperationHandle handle, Running& running, MonotonicTi
   running.timer_at = never;
   if (running.deadline <= now) return end(handle, running.operation.expire(), now);
   if (running.due > now) return watch(handle, running);  // it was set for an earlier step
+  if (running.room == Running::Room::awaited) return refuse(handle, ErrorCode::overloaded, now);
   if (running.spared.any()) return ask_spared(handle, running, now);
   running.due = never;
   running.rounds_timed_out += running.is_round ? 1 : 0;

@@ -33,9 +33,7 @@ void Coordinator::wait_in_line(OperationHandle handle, Running& running, Running
   if (ahead.line == nullptr) ahead.line = std::make_unique<Line>();
   Line& line = *ahead.line;
   if (line.size() >= options_.queue_per_key_max) {
-    OperationResult refused;
-    refused.error = ErrorCode::overloaded;
-    return end(handle, std::move(refused), now);
+    return refuse(handle, ErrorCode::overloaded, now);
   }
   const OperationKind kind = running.operation.request().kind;
   if (kind == OperationKind::get) {

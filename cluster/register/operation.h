@@ -77,6 +77,8 @@ struct OperationResult {
   /// An async write's answer that left early: proposed, and neither known to be chosen nor to be on
   /// any disk. It says nothing that another operation could rest on.
   bool early = false;
+  /// If it ended as overloaded for want of room for a value: how large that was.
+  std::uint32_t dropped_value_bytes = 0;
 };
 
 /// What the coordinator does next for an operation. Every answer of a replica yields one, so it
@@ -166,6 +168,11 @@ class Operation {
   /// True once `replica` can add nothing to the current step: it refused, or will not answer.
   bool useless(std::size_t replica) const noexcept {
     return votes_[replica] == Vote::refused || votes_[replica] == Vote::lost;
+  }
+  /// A majority has accepted, and it goes on only because its level is `all`.
+  bool waits_for_all() const noexcept {
+    return request_.level == Level::all && phase_ == Phase::accepting &&
+           count(Vote::granted) >= request_.placement.replicas.majority();
   }
   /// After the end: true if `replica` has not taken what was chosen, or has shown an older record.
   bool may_lack_record(std::size_t replica, const Record& result) const noexcept;
