@@ -29,6 +29,7 @@ Action Flow::start(MonotonicTime now, MonotonicTime deadline) {
   GREY_CHECK(phase_ == Phase::idle);
   deadline_ = deadline;
   give_up_connecting_ = std::min(deadline, now + options_.connect_wait);
+  give_up_queueing_ = deadline - (deadline - now) / 4;
   return next(now);
 }
 
@@ -148,6 +149,16 @@ Action Flow::on_success(const FlowReply& reply, MonotonicTime now) {
       break;
   }
   return finish(ErrorCode::outcome_unknown, "what was written since then hides it");
+}
+
+Action Flow::on_no_room(MonotonicTime now) {
+  GREY_CHECK(phase_ == Phase::sent && !doubt_);
+  --result_.attempts;
+  if (now >= give_up_queueing_) {
+    return finish(ErrorCode::overloaded, "it has waited too long behind others of this client");
+  }
+  phase_ = Phase::waiting;
+  return {.submission = {}, .at = give_up_queueing_};
 }
 
 Action Flow::on_wake(MonotonicTime now) {

@@ -129,6 +129,9 @@ class Flow {
   Action start(MonotonicTime now, MonotonicTime deadline);
   /// The attempt has ended. Hints are taken in by the guide's owner before this.
   Action on_reply(const FlowReply& reply, MonotonicTime now);
+  /// The attempt was not made, since too much is under way at its node. Waits until it is woken, or
+  /// ends as overloaded if only a quarter of its time is left: begun later it might end in doubt.
+  Action on_no_room(MonotonicTime now);
   Action on_wake(MonotonicTime now);
   /// The caller gives up. If an attempt is out, its end is awaited (the client cancels the call),
   /// because it says whether anything left, and nothing is to be done now; else this finishes.
@@ -174,6 +177,7 @@ class Flow {
   Guide& guide_;
   MonotonicTime deadline_{};
   MonotonicTime give_up_connecting_{};
+  MonotonicTime give_up_queueing_{};
 
   Phase phase_ = Phase::idle;
   AttemptKind attempt_ = AttemptKind::read;

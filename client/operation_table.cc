@@ -79,15 +79,72 @@ void OperationTable::carry_out(Running& running, Action action, MonotonicTime no
         running.timer = transport_.schedule_at(action.at, [this, id = running.id] { wake(id); });
         return;
       case Action::Kind::send:
+        if (!ask_for_room(running, action)) {
+          action = running.flow.on_no_room(now);
+          break;
+        }
         if (send(running, action, now)) return;
+        leave_room(running);
         action = running.flow.on_reply({.end = {ErrorCode::connection_refused, false, false}}, now);
     }
+  }
+}
+
+// What carries no value, and above all a question about a write in doubt, needs none.
+bool OperationTable::ask_for_room(Running& running, const Action& action) {
+  const Request& request = *running.request;
+  const bool is_get = request.type == OperationType::get;
+  if (!is_get && action.attempt != AttemptKind::submit) return true;
+  Pacer& pacer = pacers_[action.node];
+  running.pacer = &pacer;
+  running.room = is_get ? pacer.claim_of_get()
+                        : pacer.claim_of_write(request.key.size() + request.value.size() +
+                                               request.expect.bytes().size());
+  return running.room.window->enter_or_wait(running.id, running.room.cost);
+}
+
+flowcontrol::WorkWindow* OperationTable::leave_room(Running& running) noexcept {
+  const Pacer::Claim room = std::exchange(running.room, {});
+  if (room.window != nullptr) room.window->leave(room.cost);
+  return room.window;
+}
+
+void OperationTable::stop_waiting_for_room(Running& running) noexcept {
+  const Pacer::Claim room = std::exchange(running.room, {});
+  if (room.window != nullptr) room.window->stop_waiting(running.id);
+}
+
+// Each chooses its node anew: this one may have failed meanwhile.
+void OperationTable::wake_for_room(flowcontrol::WorkWindow& window) {
+  while (const std::optional<std::uint64_t> id = window.take_next()) {
+    transport_.cancel(running_.at(*id).timer);
+    wake(*id);
+  }
+}
+
+// Gets that left before it was known how large their values are may be refused for that alone. They
+// ask again as if they had not left, once: as retries they would be far beyond the budget.
+void OperationTable::pace_by(Running& running, const rpc::Reply& reply, FlowReply& read) {
+  if (running.flow.type() != OperationType::get || !reply.answered) return;
+  Pacer& pacer = *running.pacer;
+  if (reply.ok() || reply.code == ErrorCode::not_found) {
+    pacer.note_answer(reply.body.size());
+  } else if (reply.code == ErrorCode::reply_too_large) {
+    pacer.note_answer(std::uint64_t{4} * running.asked.reply_bytes_max);  // a guess
+  } else if (reply.code == ErrorCode::overloaded && pacer.do_answers_crowd() &&
+             !std::exchange(running.was_crowded_out, true)) {
+    read.end = {ErrorCode::overloaded, false, false};
   }
 }
 
 bool OperationTable::send(Running& running, const Action& action, MonotonicTime now) {
   running.asked = action;
   running.asked_at = now;
+  // Else each large value would be read twice: first to learn that it is large.
+  if (running.flow.type() == OperationType::get &&
+      running.pacer->usual_answer_bytes() > action.reply_bytes_max) {
+    running.asked.reply_bytes_max = std::max(action.reply_bytes_max, reply_bytes_full());
+  }
   ++running.attempts;
   if (!call(running, 0, action.node)) return false;
   if (action.attempt == AttemptKind::resolve) counters_.resolves.add();
@@ -177,8 +234,11 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   transport_.cancel(std::exchange(running.timer, 0));
   const MonotonicTime now = transport_.now();
   note_latency(running, which, reply, now);
-  const FlowReply read = read_reply(running, reply);
+  FlowReply read = read_reply(running, reply);
+  pace_by(running, reply, read);
+  flowcontrol::WorkWindow* const window = leave_room(running);
   carry_out(running, running.flow.on_reply(read, now), now);
+  if (window != nullptr) wake_for_room(*window);
 }
 
 void OperationTable::note_latency(const Running& running, std::size_t which,
@@ -262,6 +322,7 @@ void OperationTable::wake(std::uint64_t id) {
   Running& running = running_.at(id);
   running.timer = 0;
   running.waits_for_node = false;
+  stop_waiting_for_room(running);
   const MonotonicTime now = transport_.now();
   carry_out(running, running.flow.on_wake(now), now);
 }
@@ -282,6 +343,7 @@ void OperationTable::finish(std::uint64_t id) {
   auto node = running_.extract(id);
   Running& running = node.mapped();
   if (running.timer != 0) transport_.cancel(running.timer);
+  stop_waiting_for_room(running);
   if (running.flow.result().code == ErrorCode::outcome_unknown) counters_.outcomes_unknown.add();
   running.request->end(running.flow.result(), std::move(running.got));
 }

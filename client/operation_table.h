@@ -6,6 +6,7 @@
 #pragma once
 #include <array>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <unordered_map>
@@ -16,6 +17,7 @@
 #include "client/counters.h"
 #include "client/hedge_policy.h"
 #include "client/links.h"
+#include "client/pacer.h"
 #include "client/request.h"
 
 namespace grey::client {
@@ -36,7 +38,7 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   /// Ends everything that is under way, and refuses what comes later with `cancelled`.
   void shut_down();
 
-  /// `id` is not in use. The request may end before this returns.
+  /// `id` is not in use, and higher for later ones. The request may end before this returns.
   void start(std::uint64_t id, RequestPtr request, MonotonicTime now, MonotonicTime deadline);
   /// False if there is no such operation (any more).
   bool cancel(std::uint64_t id);
@@ -80,6 +82,9 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
     MonotonicTime asked_at{};
     transport::TimerId timer = 0;  // of a wait, or until the hedge
     bool waits_for_node = false;
+    bool was_crowded_out = false;
+    Pacer* pacer = nullptr;  // of the node that is asked
+    Pacer::Claim room;       // held while it asks, else waited for; no window: neither
   };
 
   // rpc::CallSink
@@ -99,6 +104,13 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   FlowReply read_reply(Running& running, const rpc::Reply& reply);
   void note_node(NodeId node, const rpc::Reply& reply);
   void carry_out(Running& running, Action action, MonotonicTime now);
+  /// False: it waits for it.
+  bool ask_for_room(Running& running, const Action& action);
+  /// Returns where there is more now; null: nowhere.
+  static flowcontrol::WorkWindow* leave_room(Running& running) noexcept;
+  static void stop_waiting_for_room(Running& running) noexcept;
+  void wake_for_room(flowcontrol::WorkWindow& window);
+  static void pace_by(Running& running, const rpc::Reply& reply, FlowReply& read);
   bool send(Running& running, const Action& action, MonotonicTime now);
   bool call(Running& running, std::size_t which, NodeId node);
   static bool is_quick_read(const Running& running) noexcept;
@@ -120,6 +132,7 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   Links links_;
   breaker::RetryBudget retries_;
   HedgePolicy hedges_;
+  std::map<NodeId, Pacer> pacers_;
   Counters counters_;
   std::vector<NodeId> candidates_;  // kept for its memory
   Bytes head_;                      // of the body being encoded; kept for its memory
