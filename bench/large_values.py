@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Large values, few and many at a time: what three nodes carry out, and how much fails.
+
+    bench/large_values.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
+
+Builds take turns, each time with a new cluster (`greyctl dev`). Prints a table in Markdown."""
+import argparse
+import collections
+import json
+import pathlib
+import statistics
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
+from train import BENCH_RAN, PATIENCE_S, cluster  # noqa: E402
+
+# Without `keys` nearly all are new ones.
+Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])
+LOADS = [Load("put", 1_000_000, 1, 16), Load("put", 1_000_000, 1, 200),
+         Load("put", 1_000_000, 24, 8), Load("overwrite", 1_000_000, 1, 200, keys=200),
+         Load("put", 16_000_000, 8, 1),
+         Load("get", 200_000, 1, 500, keys=40), Load("get", 1_000_000, 1, 200, keys=40)]
+
+
+def measure(greyctl, load):
+    """Operations a second that succeeded, and the errors of the others."""
+    with tempfile.TemporaryDirectory() as directory, cluster(greyctl, directory, []) as reach:
+        bench = [greyctl, *reach, "-o", "json", "bench", "--value-bytes", str(load.value_bytes),
+                 "--keys", str(load.keys or 10_000)]
+        if load.keys:
+            subprocess.run([*bench, "--workload", "get", "--warm-up", "0", "--duration", "1s"],
+                           stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
+        command = [*bench, "--skip-load", "--workload", "get" if load.name == "get" else "put",
+                   "--outstanding", str(load.outstanding), "--duration", "5s"]
+        clients = [subprocess.Popen([*command, "--seed", str(i + 1)], stdout=subprocess.PIPE)
+                   for i in range(load.clients)]
+        printed = [client.communicate(timeout=PATIENCE_S)[0] for client in clients]
+    if any(client.returncode not in BENCH_RAN for client in clients):
+        sys.exit(f"large_values: {greyctl} could not run {load}")
+    reports = [json.loads(text) for text in printed]
+    return (sum(report["operations_per_second"] for report in reports),
+            total(report["errors"] for report in reports))
+
+
+def total(errors):
+    return sum(map(collections.Counter, errors), collections.Counter())
+
+
+def cells(turns):
+    rates, errors = zip(*turns)
+    failed = ", ".join(f"{count:,} {name}" for name, count in total(errors).most_common())
+    return f"{statistics.median(rates):.1f} ({min(rates):.1f} to {max(rates):.1f}) | {failed or 0}"
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("greyctl", nargs="+")
+    parser.add_argument("--rounds", type=int, default=3)
+    arguments = parser.parse_args()
+    builds = arguments.greyctl
+    print("| load | clients x under way |" + " a second | failed |" * len(builds))
+    print("|---|---|" + "---:|---:|" * len(builds))
+    for load in LOADS:
+        rounds = [[measure(build, load) for build in builds] for _ in range(arguments.rounds)]
+        print(f"| {load.name} of {load.value_bytes / 1e6:g} MB | "
+              f"{load.clients} x {load.outstanding} |",
+              " | ".join(cells(turns) for turns in zip(*rounds)), "|", flush=True)
+
+
+if __name__ == "__main__":
+    main()
