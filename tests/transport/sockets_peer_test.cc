@@ -2,10 +2,12 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <thread>
 
 #include "tests/transport/raw_socket.h"
 #include "tests/transport/scene.h"
+#include "transport/accept_pace.h"
 
 namespace grey::transport {
 namespace {
@@ -220,6 +222,23 @@ TEST_P(SocketConformance, RunningOutOfDescriptorsIsSurvived) {
   few.give_back(10);
   EXPECT_TRUE(waiting.write("now"));
   EXPECT_EQ(waiting.read(3), "now");
+}
+
+TEST_P(SocketConformance, OfABurstTheFirstAreHeardBeforeTheRestIsAccepted) {
+  constexpr std::size_t count = 120;  // within the backlog of any kernel
+  std::size_t heard = 0;
+  std::size_t unheard_max = 0;
+  Scene scene(GetParam());
+  std::vector<RawSocket> peers;
+  const Endpoint at = scene.listen([&](Recorder& recorder) {
+    unheard_max = std::max(unheard_max, scene.accepted.size() - heard);
+    recorder.when_received = [&heard](std::string_view) { ++heard; };
+  });
+  scene.run([&] {
+    while (peers.size() < count) EXPECT_TRUE(peers.emplace_back(RawSocket::connect(at)).write("!"));
+  });
+  ASSERT_TRUE(scene.wait([&] { return heard == count; }));
+  EXPECT_LE(unheard_max, accepted_unheard_max);
 }
 
 TEST_P(SocketConformance, LoopsOnTwoThreadsTalkToEachOther) {

@@ -3,6 +3,7 @@
 #include <boost/asio/error.hpp>
 #include <utility>
 
+#include "transport/accept_pace.h"
 #include "transport/asio/address.h"
 #include "transport/asio/connection.h"
 
@@ -16,7 +17,6 @@ namespace {
 // How long to wait when the machine is out of descriptors or memory: the connection stays in the
 // backlog and the socket stays readable, so trying on at once would spin.
 constexpr Duration retry_delay = std::chrono::milliseconds(50);
-constexpr int accepts_per_turn = 64;
 
 bool is_shortage(const error_code& error) {
   return error == boost::system::errc::too_many_files_open ||
@@ -65,7 +65,7 @@ void Acceptor::wait() {
 }
 
 void Acceptor::on_ready() {
-  for (int i = 0; i < accepts_per_turn; ++i) {
+  for (unsigned i = 0; i < accepts_per_turn; ++i) {
     error_code error;
     net::ip::tcp::endpoint peer;
     net::ip::tcp::socket socket(loop_->executor());

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "transport/accept_pace.h"
 #include "transport/uring/connection.h"
 #include "transport/uring/socket.h"
 
@@ -67,7 +68,9 @@ void Acceptor::detached() {
 
 void Acceptor::advance() {
   if (rest_timer_ != 0) return;
-  for (; accepts_ < accepts_max; ++accepts_) {
+  // Those that were accepted last have not been heard yet: more would only queue behind them.
+  if (loop().buffers_for(*this).waiters().has_newcomer()) return rest_for(rest_for_buffers);
+  for (; accepts_ < accepts_per_turn; ++accepts_) {
     io_uring_sqe* entry = next_entry();
     io_uring_prep_accept(entry, descriptor(), nullptr, nullptr, SOCK_CLOEXEC);
     launch(entry, 0);
@@ -93,7 +96,11 @@ void Acceptor::completed(unsigned, int result, std::uint32_t) {
 void Acceptor::take_rest() {
   if (rest_timer_ != 0 || !loop().running()) return;
   ++loop().counters().accept_pauses;
-  rest_timer_ = loop().schedule_at(loop().clock().now() + rest, [this] {
+  rest_for(rest);
+}
+
+void Acceptor::rest_for(Duration length) {
+  rest_timer_ = loop().schedule_at(loop().clock().now() + length, [this] {
     rest_timer_ = 0;
     defer();
   });

@@ -10,10 +10,10 @@ namespace grey::transport::uring {
 
 class Acceptor final : public Resource {
  public:
-  /// Connections that one turn of the loop takes at most.
-  static constexpr unsigned accepts_max = 8;
   /// How long accepting rests when the system is out of descriptors or memory.
   static constexpr Duration rest = std::chrono::milliseconds(100);
+  /// Likewise, when the loop is out of receive buffers.
+  static constexpr Duration rest_for_buffers = std::chrono::milliseconds(1);
 
   static Result<std::unique_ptr<Listener>> listen(Loop& loop, const Endpoint& endpoint,
                                                   AcceptCallback on_accept);
@@ -26,6 +26,7 @@ class Acceptor final : public Resource {
   void advance() override;
   void detached() override;
   void take_rest();
+  void rest_for(Duration length);
 
   const Endpoint local_;
   AcceptCallback on_accept_;
