@@ -124,6 +124,8 @@ void PeerLinks::send(NodeId to, const RequestId& id, const ReplicaRequest& reque
   if (RequestGroups::takes(id, request)) {
     return groups_.add(to, id, request, is_needed(to, request.range));
   }
+  // A range's new promise must not overtake writes under the old one: they would be refused.
+  if (id.for_range) groups_.send_all();
   Peer& destination = peer(to);
   std::uint32_t slot = free_head_;
   if (slot == no_slot) {

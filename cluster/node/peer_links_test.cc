@@ -181,6 +181,31 @@ TEST(PeerLinks, AWriteIsNotHeldUpByAnotherWhoseKeyIsOnASlowDisk) {
   EXPECT_GE(w.world.now() - begun, 3s);
 }
 
+TEST(PeerLinks, AHomesNewPromiseDoesNotOvertakeItsWritesUnderTheOldOne) {
+  NodeWorld w;
+  ASSERT_TRUE(w.start());
+  const StoreNode& store = w.process(1).node().store();
+  const auto range_of = [&](int key) {
+    return store.ring().range_of(token_of("test", std::to_string(key)));
+  };
+  int quiet = 0;
+  while (store.ring().homes_of(range_of(quiet))[0] != 1) ++quiet;
+  int raised = quiet + 1;
+  while (range_of(raised) != range_of(quiet)) ++raised;
+  const auto at_home = w.client_of(1);
+  const auto elsewhere = w.client_of(2, 51);
+  w.put(*at_home, std::to_string(quiet), nullptr);
+  ASSERT_TRUE(w.run_until_ended());
+  w.put(*elsewhere, std::to_string(raised), nullptr);
+  w.world.run_for(2 * CoordinatorOptions().repromise_interval);
+
+  w.put(*at_home, std::to_string(quiet), nullptr);
+  w.put(*at_home, std::to_string(raised), nullptr);
+  ASSERT_TRUE(w.run_until_ended());
+  EXPECT_EQ(store.coordinator().counters().range_promises, 2u);
+  EXPECT_EQ(store.coordinator().counters().fast_writes, 3u);
+}
+
 // ---- the breaker ------------------------------------------------------------------------------
 
 bool is_closed(const PeerView& peer) { return peer.breaker == breaker::BreakerState::closed; }
