@@ -1,5 +1,6 @@
 #include "client/cluster_map.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace grey::client {
@@ -25,10 +26,17 @@ Status ClusterMap::adopt(const protocol::ClusterInfo& info) {
   return {};
 }
 
+void ClusterMap::set_expected(NodeId node, MonotonicTime until) {
+  const auto found = nodes_.find(node);
+  if (found == nodes_.end()) return;
+  found->second.expected_until = until;
+  any_expected_until_ = std::max(any_expected_until_, until);
+}
+
 void ClusterMap::set_up(NodeId node, bool up) {
   const auto found = nodes_.find(node);
   if (found == nodes_.end()) return;
-  found->second = {.up = up, .suspect_until = {}};
+  found->second = {.up = up, .suspect_until = {}, .expected_until = {}};
 }
 
 void ClusterMap::set_suspect(NodeId node, MonotonicTime until) {
@@ -62,6 +70,16 @@ void ClusterMap::candidates(cluster::RangeId range, MonotonicTime now,
   for (const auto& [node, state] : nodes_) {
     if (state.up && !ring_->is_replica(range, node)) out.push_back(node);
   }
+}
+
+MonotonicTime ClusterMap::home_expected_until(cluster::Token token, MonotonicTime now) const {
+  if (any_expected_until_ <= now) return now;
+  for (const NodeId node : ring_->homes_of(range_of(token))) {
+    const State& state = nodes_.at(node);
+    if (state.up) break;
+    if (state.expected_until > now) return state.expected_until;
+  }
+  return now;
 }
 
 }  // namespace grey::client

@@ -27,6 +27,8 @@ class ClusterMap {
   /// The token that names a range.
   cluster::Token end_of(cluster::RangeId range) const { return ring_->end_of(range); }
 
+  /// A first connection to the node is under way, and worth waiting for until then, or set_up().
+  void set_expected(NodeId node, MonotonicTime until);
   void set_up(NodeId node, bool up);
   void set_suspect(NodeId node, MonotonicTime until);
   void clear_suspect(NodeId node);
@@ -35,14 +37,18 @@ class ClusterMap {
   /// The nodes that are up, best first: the range's replicas, the preferred home first,
   /// then replicas that are suspect, then the others.
   void candidates(cluster::RangeId range, MonotonicTime now, std::vector<NodeId>& out) const;
+  /// Until when a better home for a key than any that is up is expected; `now` if none is.
+  MonotonicTime home_expected_until(cluster::Token token, MonotonicTime now) const;
 
  private:
   struct State {
     bool up = false;
     MonotonicTime suspect_until{};
+    MonotonicTime expected_until{};
   };
   std::optional<cluster::Ring> ring_;
   std::map<NodeId, State> nodes_;  // of the topology
+  MonotonicTime any_expected_until_{};
 };
 
 }  // namespace grey::client

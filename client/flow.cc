@@ -29,6 +29,7 @@ Action Flow::start(MonotonicTime now, MonotonicTime deadline) {
   GREY_CHECK(phase_ == Phase::idle);
   deadline_ = deadline;
   give_up_connecting_ = std::min(deadline, now + options_.connect_wait);
+  give_up_home_ = now + (deadline - now) / 4;
   give_up_queueing_ = deadline - (deadline - now) / 4;
   return next(now);
 }
@@ -38,6 +39,12 @@ Action Flow::next(MonotonicTime now) {
   const bool never_asked = candidates.empty() && result_.attempts == 0;
   if (now >= deadline_ && !never_asked) return expire();
   if (candidates.empty()) return wait_for_nodes(now);
+  // Elsewhere a write takes two rounds, and may leave those at its home in doubt.
+  if (const MonotonicTime until = std::min(give_up_home_, guide_.home_expected_until(token_, now));
+      until > now && !is_read()) {
+    phase_ = Phase::waiting;
+    return {.submission = {}, .at = until, .on_node_up = true};
+  }
   for (const NodeId node : candidates) {
     if (!is_tried(node)) return send(node, now);
   }

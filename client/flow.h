@@ -36,6 +36,8 @@ class Guide {
   /// The nodes worth asking for a key's token now, best first; none while nothing is known or up.
   /// Valid until the next call.
   virtual std::span<const NodeId> candidates(cluster::Token token, MonotonicTime now) = 0;
+  /// Until when a better home for it than those is about to be connected; `now` if none is.
+  virtual MonotonicTime home_expected_until(cluster::Token token, MonotonicTime now) = 0;
   virtual protocol::WireWindow window(cluster::Token token) = 0;
   /// Never the same twice.
   virtual OperationId next_operation() = 0;
@@ -96,7 +98,7 @@ struct FlowResult {
 struct Action {
   enum class Kind : std::uint8_t {
     send,   // `attempt` to `node`, with `at` as its deadline; then on_reply()
-    wait,   // until `at`, or (if on_node_up) until a node comes up; then on_wake()
+    wait,   // until `at`, or (if on_node_up) a node comes up or fails to; then on_wake()
     finish  // result() is the outcome
   };
   Kind kind = Kind::wait;
@@ -177,6 +179,7 @@ class Flow {
   Guide& guide_;
   MonotonicTime deadline_{};
   MonotonicTime give_up_connecting_{};
+  MonotonicTime give_up_home_{};
   MonotonicTime give_up_queueing_{};
 
   Phase phase_ = Phase::idle;

@@ -15,6 +15,7 @@ using Outcome = protocol::ResolveReply::Outcome;
 class FakeGuide final : public Guide {
  public:
   std::span<const NodeId> candidates(cluster::Token, MonotonicTime) override { return up; }
+  MonotonicTime home_expected_until(cluster::Token, MonotonicTime now) override { return now; }
   protocol::WireWindow window(cluster::Token) override { return {1, {}, round_high}; }
   OperationId next_operation() override { return {{1, 1}, ++sequence}; }
   std::uint32_t reply_bytes_full() override { return 2u << 20; }

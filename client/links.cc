@@ -11,6 +11,8 @@ namespace {
 constexpr Duration watch_interval = std::chrono::milliseconds(500);
 /// After this long without any node the seeds are tried again.
 constexpr Duration seeds_again_after = std::chrono::seconds(2);
+/// How long writes wait for the first connection to their home, while other nodes are up.
+constexpr Duration first_connection_wait = std::chrono::milliseconds(100);
 constexpr Duration info_timeout = std::chrono::seconds(2);
 constexpr std::uint32_t info_bytes_max = 1u << 20;
 
@@ -28,6 +30,7 @@ struct Links::Link final : rpc::ChannelObserver {
   const bool is_extra;  // to a further shard of the node
   bool asking = false;
   bool up = false;
+  bool is_expected = node != 0 && !is_extra;  // until its first attempt has ended
   std::unique_ptr<rpc::Channel> channel;
 };
 
@@ -86,6 +89,7 @@ std::uint64_t Links::add(NodeId node, const transport::Endpoint& endpoint, std::
 }
 
 void Links::add_node(NodeId node, const transport::Endpoint& endpoint) {
+  map_.set_expected(node, transport_.now() + first_connection_wait);
   by_node_[node].first = add(node, endpoint, 0, 1);
 }
 
@@ -150,6 +154,11 @@ void Links::on_state(Link& link, const rpc::ChannelState& state) {
                    link.endpoint.to_string() + ": " + state.last_error.message()};
   }
   const bool up = state.phase == rpc::ChannelState::Phase::connected;
+  if (up) link.is_expected = false;
+  if (state.last_error && std::exchange(link.is_expected, false)) {
+    map_.set_up(link.node, false);
+    return events_.on_node_news();
+  }
   if (up == link.up) return;
   link.up = up;
   if (link.is_extra) return;
@@ -162,7 +171,7 @@ void Links::on_state(Link& link, const rpc::ChannelState& state) {
   ask(link);
   if (link.node == 0) return;
   reach_shards(link);
-  events_.on_node_up(link.node);
+  events_.on_node_news();
 }
 
 void Links::refresh() {

@@ -25,7 +25,8 @@ class LinkEvents {
   virtual ~LinkEvents() = default;
   /// A topology was learnt, the first or a newer one.
   virtual void on_topology() = 0;
-  virtual void on_node_up(NodeId node) = 0;
+  /// A node has come up, or one that was expected has not.
+  virtual void on_node_news() = 0;
 };
 
 class Links {

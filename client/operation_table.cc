@@ -382,7 +382,7 @@ std::uint32_t OperationTable::reply_bytes_full() {
   return static_cast<std::uint32_t>(value) + reply_overhead_bytes;
 }
 
-void OperationTable::on_node_up(NodeId) { wake_all_for_nodes(); }
+void OperationTable::on_node_news() { wake_all_for_nodes(); }
 
 void OperationTable::on_topology() {
   wake_all_for_nodes();

@@ -91,6 +91,9 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   void on_reply(std::uint64_t cookie, const rpc::Reply& reply) override;
   // Guide
   std::span<const NodeId> candidates(cluster::Token token, MonotonicTime now) override;
+  MonotonicTime home_expected_until(cluster::Token token, MonotonicTime now) override {
+    return map_.home_expected_until(token, now);
+  }
   protocol::WireWindow window(cluster::Token token) override;
   OperationId next_operation() override;
   std::uint32_t reply_bytes_full() override;
@@ -99,7 +102,7 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   bool may_retry(MonotonicTime now) override;
   // LinkEvents
   void on_topology() override;
-  void on_node_up(NodeId node) override;
+  void on_node_news() override;
 
   FlowReply read_reply(Running& running, const rpc::Reply& reply);
   void note_node(NodeId node, const rpc::Reply& reply);

@@ -2,22 +2,14 @@
 // 20 MB a second (ADR 0042).
 #include <gtest/gtest.h>
 
-#include <map>
-
-#include "cluster/node/testing/node_world.h"
-#include "sim/full_stack/client_process.h"
+#include "sim/full_stack/testing/with_clients.h"
 
 namespace grey::sim::full_stack {
 namespace {
 
-using namespace std::chrono_literals;
-using client::OperationTable;
-using client::OperationType;
-using Ends = std::map<std::string_view, int>;  // by the names of their codes
-
 constexpr std::size_t megabyte = 1'000'000;
 
-class LargeValues : public ::testing::Test {
+class LargeValues : public WithClients {
  protected:
   void SetUp() override {
     for (const NodeId from : {1, 2, 3}) {
@@ -27,59 +19,6 @@ class LargeValues : public ::testing::Test {
     }
     ASSERT_TRUE(w.start());
   }
-  OperationTable& connect() {
-    const auto number = static_cast<std::uint32_t>(clients_.size());
-    OperationTable& table = *clients_.emplace_back(std::make_unique<OperationTable>(
-        w.world.transport(100 + number), simulated_client_config(number, w.topology, w.random)));
-    table.begin();
-    w.world.run_for(50ms);
-    return table;
-  }
-  /// Each to a key of its own: the operation's id.
-  void put(OperationTable& table, int count, std::size_t bytes, Duration timeout = 10s) {
-    const SharedBytes value(Bytes(bytes, 'v'));
-    for (int i = 0; i < count; ++i) start(table, OperationType::put, last_id + 1, value, timeout);
-  }
-  void get(OperationTable& table, int count, std::uint64_t key) {
-    for (int i = 0; i < count; ++i) start(table, OperationType::get, key, {}, 10s);
-  }
-  Ends ends() {
-    EXPECT_TRUE(w.world.run_until([this] { return open == 0; }, 60s));
-    return std::exchange(ends_, {});
-  }
-  std::uint64_t admitted() {
-    std::uint64_t all = 0;
-    for (const auto& p : w.processes) all += p->node().admission().counters().started;
-    return all;
-  }
-  std::uint64_t one_round_writes() {
-    std::uint64_t all = 0;
-    for (const auto& p : w.processes) all += p->node().store().coordinator().counters().fast_writes;
-    return all;
-  }
-
-  cluster::testing::NodeWorld w;
-  std::uint64_t last_id = 0;
-  int open = 0;
-  std::vector<std::uint64_t> ended;  // ids
-
- private:
-  void start(OperationTable& table, OperationType type, std::uint64_t key, const SharedBytes& value,
-             Duration timeout) {
-    ++open;
-    auto request = client::make_request(
-        type, std::to_string(key),
-        [this, id = ++last_id](const client::FlowResult& result, const Bytes&) {
-          --open;
-          ++ends_[error_name(result.code)];
-          ended.push_back(id);
-        });
-    request->value = value;
-    table.start(last_id, std::move(request), w.world.now(), w.world.now() + timeout);
-  }
-
-  Ends ends_;
-  std::vector<std::unique_ptr<OperationTable>> clients_;
 };
 
 TEST_F(LargeValues, TwoHundredPutsOfOneClientAreEachSentOnce) {
