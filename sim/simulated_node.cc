@@ -181,11 +181,16 @@ void SimulatedNode::crash() {
   recovered_.ranges += life.ranges;
   recovered_.keys += life.keys;
   recovered_.records += life.records;
+  earlier_paced_writes_ = paced_writes();
   scrubber_.reset();
   recoveries_.reset();
   node_.reset();
   engine_.reset();
   world_.crash(id_, transport::sim::PeersSee::reset);
+}
+
+std::uint64_t SimulatedNode::paced_writes() const {
+  return earlier_paced_writes_ + (running() ? node_->coordinator().counters().paced_writes : 0);
 }
 
 void SimulatedNode::crash_at_sync_point(std::uint32_t countdown, std::function<void()> then) {

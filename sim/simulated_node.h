@@ -70,6 +70,8 @@ class SimulatedNode final : private cluster::PeerSender,
   storage::MemoryDisk& disk() { return disk_; }
   std::uint64_t incarnation() const noexcept { return incarnation_; }
   const cluster::RecoveryCounters& recovered() const noexcept { return recovered_; }
+  /// Writes that waited for room, in all of its lives.
+  std::uint64_t paced_writes() const;
   void check_invariants() const;
 
  private:
@@ -120,6 +122,7 @@ class SimulatedNode final : private cluster::PeerSender,
   bool memory_lost_ = false;  // and the node has not been told yet
   bool disk_mended_ = false;
   cluster::RecoveryCounters recovered_;  // of earlier lives
+  std::uint64_t earlier_paced_writes_ = 0;
   bool ready_ = false;
   std::uint64_t incarnation_ = 0;
   std::uint32_t sync_countdown_ = 0;

@@ -223,9 +223,9 @@ class Run {
     report_.simulated = world_.now() - started_;
     for (const auto& node : nodes_) {
       report_.sync_points += node->disk().counters().sync_points;
-      if (node->ready())
-        report_.expiry_writes += node->store().coordinator().counters().expiry_writes;
+      report_.paced_writes += node->paced_writes();
       if (node->ready()) {
+        report_.expiry_writes += node->store().coordinator().counters().expiry_writes;
         report_.tombstones_dropped += node->store().tombstones().counters().dropped;
       }
       report_.disks += node->disk().counters();

@@ -40,6 +40,7 @@ struct RunReport {
   storage::MemoryDiskCounters disks;     // of all nodes
   std::uint64_t expiry_writes = 0;       // of the nodes' last lives
   std::uint64_t tombstones_dropped = 0;  // the same
+  std::uint64_t paced_writes = 0;        // of all lives
   std::uint64_t ranges_recovered = 0;
   std::uint64_t keys_recovered = 0;
   /// Empty if all is well; else what was violated, for people.

@@ -73,6 +73,16 @@ TEST(Simulation, TheSameSeedIsTheSameRun) {
   }
 }
 
+TEST(Simulation, InMostCrampedRunsWritesWaitForRoom) {
+  int runs_with_waits = 0;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const auto run = run_simulation({.seed = seed, .profile = "cramped", .bugs = {}});
+    ASSERT_TRUE(run.has_value());
+    runs_with_waits += run->paced_writes > 0 ? 1 : 0;
+  }
+  EXPECT_GT(runs_with_waits, 10);
+}
+
 TEST(Simulation, EveryFaultFires) {
   NemesisCounters nemesis;
   MessageCounters messages;
