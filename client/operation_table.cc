@@ -90,7 +90,7 @@ void OperationTable::carry_out(Running& running, Action action, MonotonicTime no
   }
 }
 
-// What carries no value, and above all a question about a write in doubt, needs none.
+// Only gets and writes need room. Above all, a question about a write in doubt must not wait.
 bool OperationTable::ask_for_room(Running& running, const Action& action) {
   const Request& request = *running.request;
   const bool is_get = request.type == OperationType::get;
