@@ -15,7 +15,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from train import BENCH_RAN, PATIENCE_S, cluster  # noqa: E402
+from dev_cluster import BENCH_RAN, PATIENCE_S, cluster  # noqa: E402
 
 # Without `keys` nearly all are new ones.
 Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])

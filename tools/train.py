@@ -6,13 +6,14 @@ do what users do, so that the compiler learns which of their code matters.
 
 The loads are YCSB's, through the client library: on purpose not those of `make compare`."""
 import argparse
-import contextlib
-import json
 import os
 import pathlib
 import subprocess
 import sys
 import tempfile
+
+sys.dont_write_bytecode = True
+from dev_cluster import BENCH_RAN, PATIENCE_S, cluster  # noqa: E402
 
 # Workload, operations under way, bytes of a value, seconds.
 USUAL = [("ycsb-a", 128, 200, 5), ("ycsb-a", 2, 1000, 3), ("ycsb-b", 32, 200, 3),
@@ -21,30 +22,6 @@ USUAL = [("ycsb-a", 128, 200, 5), ("ycsb-a", 2, 1000, 3), ("ycsb-b", 32, 200, 3)
 BRIEF = [("ycsb-a", 32, 200, 2), ("ycsb-c", 128, 200, 1)]
 CLUSTERS = [([], USUAL), (["--transport", "asio", "--encryption", "required"], BRIEF),
             (["--nodes", "1"], BRIEF)]
-# Some operations may fail on a busy machine; the others teach as much.
-BENCH_RAN = (0, 8, 9)
-PATIENCE_S = 120
-
-
-@contextlib.contextmanager
-def cluster(greyctl, directory, flags):
-    """Runs one; gives greyctl's flags that reach it. Nodes write their counts when they end in order."""
-    command = [greyctl, "dev", "-o", "ndjson", "--data-dir", directory, "--first-port", "0", *flags]
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.PIPE, text=True) as running:
-        try:
-            announced = running.stdout.readline()
-            if not announced:
-                sys.exit(f"train: the cluster did not start: {running.stderr.read()}")
-            report = json.loads(announced)
-            secret = ["--secret-file", report["secret_file"]] if report.get("secret_file") else []
-            yield ["--endpoints", report["endpoints"], *secret]
-        finally:
-            running.terminate()
-            _, events = running.communicate(timeout=PATIENCE_S)
-    if running.returncode != 0 or any(json.loads(line)["event"] != "stopped"
-                                      for line in events.splitlines()):
-        sys.exit(f"train: the nodes did not end in order:\n{events}")
 
 
 def bench(greyctl, reach, workload, outstanding, value_bytes, seconds):
