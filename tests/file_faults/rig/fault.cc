@@ -35,6 +35,7 @@ std::vector<Fault> faults_of(const CallCounts& calls, int each_max) {
 
 Fate Injector::decide(const FileCall& call) {
   const int nth = ++counts_[call];
+  if (call == forbidden_) return {.error_number = EPERM, .kills = false};
   if (!fault_ || call != fault_->call || nth < fault_->nth) return {};
   if (fault_->kind == once && nth > fault_->nth) return {};
   has_struck_ = true;

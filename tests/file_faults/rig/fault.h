@@ -36,6 +36,8 @@ std::vector<Fault> faults_of(const CallCounts& calls, int each_max);
 class Injector {
  public:
   explicit Injector(std::optional<Fault> fault = {}) : fault_(std::move(fault)) {}
+  /// Before the process starts. Such calls all fail, and that excuses nothing as a fault does.
+  void forbid(FileCall call) { forbidden_ = std::move(call); }
   Fate decide(const FileCall& call);
 
   /// These three from any thread.
@@ -47,6 +49,7 @@ class Injector {
 
  private:
   const std::optional<Fault> fault_;
+  std::optional<FileCall> forbidden_;
   CallCounts counts_;
   std::atomic<bool> has_struck_ = false;
 };

@@ -30,23 +30,23 @@ Life::Life(const Node& node, const std::vector<std::string>& words, Injector& in
                [&injector](const FileCall& call) { return injector.decide(call); }) {}
 
 // Or until the process has ended.
-void Life::wait_until(const std::function<bool()>& condition) {
+void Life::wait_until(const std::string& what, const std::function<bool()>& condition) {
   const SystemClock clock;
   const MonotonicTime deadline = clock.now() + patience;
   context_.restart();
   const auto busy = boost::asio::make_work_guard(context_);
   while (!condition() && !process_.end()) {
-    require(clock.now() < deadline, "it hangs");
+    require(clock.now() < deadline, "it hangs before " + what);
     context_.run_one_for(std::chrono::milliseconds(5));
   }
 }
 
 // A node with a fault may refuse for ever, so it gets little time. That can cost an answer that
 // might have been checked, but never makes a verdict.
-void Life::allow(const std::function<bool()>& has_come) {
+void Life::allow(const std::string& what, const std::function<bool()>& has_come) {
   const SystemClock clock;
   const MonotonicTime enough = clock.now() + std::chrono::milliseconds(800);
-  wait_until([&] { return has_come() || (injector_.has_struck() && clock.now() > enough); });
+  wait_until(what, [&] { return has_come() || (injector_.has_struck() && clock.now() > enough); });
 }
 
 template <typename Answer, typename Begin>
@@ -60,12 +60,12 @@ std::optional<Answer> Life::ask(const Begin& begin) {
     outcome->is_over = true;
     if (!error || error == errc::not_found) outcome->answer = std::move(answer);
   });
-  allow([&] { return outcome->is_over; });
+  allow("an answer", [&] { return outcome->is_over; });
   return std::move(outcome->answer);
 }
 
 bool Life::serves() {
-  wait_until([&] { return dev::accepts_connections(node_.host, node_.port); });
+  wait_until("it listens", [&] { return dev::accepts_connections(node_.host, node_.port); });
   client_.emplace(context_,
                   Options{.seeds = {node_.endpoint()}, .tenant = "test", .timeout = patience / 2});
   return !process_.end();
@@ -93,7 +93,7 @@ std::optional<std::uint64_t> Life::counter(std::string_view name) {
 }
 
 bool Life::succeeds() {
-  wait_until([] { return false; });
+  wait_until("its end", [] { return false; });
   const int end = *process_.end();
   const bool is_explained =
       (end == node_failed && injector_.has_struck()) || (end == -SIGKILL && injector_.has_killed());

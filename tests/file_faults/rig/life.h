@@ -38,7 +38,7 @@ class Life {
   std::optional<std::uint64_t> counter(std::string_view name);
 
   /// Gives the node time for that: until it has ended, or for a little while once it has a fault.
-  void allow(const std::function<bool()>& has_come);
+  void allow(const std::string& what, const std::function<bool()>& has_come);
 
   /// Waits for the end: true if it was a success. Throws Wrong unless the fault explains it.
   bool succeeds();
@@ -46,7 +46,7 @@ class Life {
   void terminate();
 
  private:
-  void wait_until(const std::function<bool()>& condition);
+  void wait_until(const std::string& what, const std::function<bool()>& condition);
   template <typename Answer, typename Begin>
   std::optional<Answer> ask(const Begin& begin);
 

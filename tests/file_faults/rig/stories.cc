@@ -26,10 +26,13 @@ void live_well(const Node& node, const std::function<void(Life&)>& work) {
   work(life);
 }
 
+/// No file of the journal is given back, however long it takes: that is left to the story.
 void store(const Node& node, const Values& values) {
-  live_well(node, [&](Life& life) {
-    for (const auto& [key, value] : values) require(life.put(key, value), key + " is not taken");
-  });
+  Injector injector;
+  injector.forbid({"remove", "engine/N.kept"});
+  Life life(node, {"run"}, injector);
+  require(life.serves(), "it does not start without a fault");
+  for (const auto& [key, value] : values) require(life.put(key, value), key + " is not taken");
 }
 
 void require_no_damage(const Node& node) {
@@ -102,7 +105,8 @@ void tidy_up(const Node& node, Injector& injector) {
   const auto has_merged = loss_of_a(node, ".sst"), has_cleaned = loss_of_a(node, ".kept");
   serve_beside(node, injector, [&](Life& life) {
     for (int i = 0; i < 3; ++i) life.put("again", std::string(3'000'000, 'y'));  // a file is full
-    life.allow([&] { return has_merged() && has_cleaned(); });
+    life.allow("a merge of tables", has_merged);
+    life.allow("the cleaning of the journal", has_cleaned);
   });
 }
 
