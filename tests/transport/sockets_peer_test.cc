@@ -241,6 +241,30 @@ TEST_P(SocketConformance, OfABurstTheFirstAreHeardBeforeTheRestIsAccepted) {
   EXPECT_LE(unheard_max, accepted_unheard_max);
 }
 
+TEST_P(SocketConformance, ThoseOfABurstThatAreNeverHeardHoldUpNoOthers) {
+  constexpr std::size_t count = 120;
+  for (const auto give_up : {&Recorder::pause, &Recorder::close, &Recorder::destroy}) {
+    std::size_t given_up = 0;
+    Scene scene(GetParam());
+    std::vector<RawSocket> peers;
+    const Endpoint at = scene.listen([&](Recorder& recorder) {
+      if (scene.accepted.size() % 3 == 1) return;  // a silent one, which is left alone
+      recorder.when_received = [&](std::string_view) {
+        if (scene.accepted.size() < given_up + 8) return;  // until some wait for a buffer
+        for (; given_up < scene.accepted.size(); ++given_up) {
+          if (given_up % 3 != 0) (*scene.accepted[given_up].*give_up)();
+        }
+      };
+    });
+    scene.run([&] {
+      for (std::size_t i = 0; i < count; ++i) {
+        EXPECT_TRUE(peers.emplace_back(RawSocket::connect(at)).write(i % 3 == 0 ? "" : "!"));
+      }
+    });
+    EXPECT_TRUE(scene.wait([&] { return scene.accepted.size() == count; }));
+  }
+}
+
 TEST_P(SocketConformance, LoopsOnTwoThreadsTalkToEachOther) {
   const Bytes expected = noise(5'000'000, 4);
   Scene one(GetParam());

@@ -18,10 +18,7 @@ class BufferWaiter {
   /// The waiter's turn has come; it has left the queue.
   virtual void buffers_free() = 0;
   /// It has got a buffer: the next time it queues behind all others.
-  void give_up_place() noexcept {
-    place_ = 0;
-    is_new_ = false;
-  }
+  void give_up_place() noexcept { place_ = 0; }
 
  protected:
   virtual ~BufferWaiter() = default;
@@ -29,16 +26,11 @@ class BufferWaiter {
  private:
   friend class BufferWaiters;
   std::uint64_t place_ = 0;
-  bool is_new_ = true;
 };
 
 class BufferWaiters {
  public:
   bool empty() const noexcept { return heap_.empty(); }
-  /// Whether one waits that has never had a buffer.
-  bool has_newcomer() const noexcept {
-    return std::ranges::any_of(heap_, [](const Entry& entry) { return entry.waiter->is_new_; });
-  }
   void push(BufferWaiter& waiter) {
     if (waiter.place_ == 0) waiter.place_ = ++last_place_;
     heap_.push_back({waiter.place_, &waiter});

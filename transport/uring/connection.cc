@@ -54,6 +54,7 @@ Connection::Connection(Loop& the_loop, int descriptor, Endpoint peer)
     : Resource(the_loop, descriptor), peer_(std::move(peer)) {}
 
 Connection::~Connection() {
+  be_new_no_more();
   if (waiting_for_buffers_) buffers_->waiters().remove(*this);
 }
 
@@ -96,6 +97,7 @@ void Connection::prefer() { loop().ring().prefer(*this); }
 
 void Connection::pause_receive() {
   paused_ = true;
+  be_new_no_more();
   if (!receiving_ || cancelling_receive_ || ending() || !loop().running()) return;
   cancelling_receive_ = true;
   io_uring_sqe* entry = next_entry();
@@ -120,6 +122,7 @@ void Connection::close() { end_because(Error{ErrorCode::closed_locally, {}}); }
 void Connection::end_because(Error reason) {
   if (ending()) return;
   reason_ = std::move(reason);
+  be_new_no_more();
   begin_end();
 }
 
@@ -179,6 +182,16 @@ void Connection::wait_for_buffers() {
   waiting_for_buffers_ = true;
   buffers_ = &loop().buffers_for(*this);
   buffers_->waiters().push(*this);
+  // The kernel wants a buffer before it looks for bytes: a silent one must hold up nobody.
+  if (newcomer_ == Newcomer::yes && has_unread_bytes(descriptor())) {
+    newcomer_ = Newcomer::starved;
+    ++loop().starved_newcomers();
+  }
+}
+
+/// It has been heard, or is not to be for now.
+void Connection::be_new_no_more() noexcept {
+  if (std::exchange(newcomer_, Newcomer::no) == Newcomer::starved) --loop().starved_newcomers();
 }
 
 void Connection::buffers_free() {
@@ -197,6 +210,7 @@ void Connection::received(int result, std::uint32_t flags) {
   }
   switch (result) {
     case 0:
+      be_new_no_more();
       receive_side_ = ReceiveSide::end_pending;
       break;
     case -ENOBUFS:
@@ -215,6 +229,7 @@ void Connection::take_bytes(std::string_view bytes) {
   ++loop().counters().receives;
   loop().counters().bytes_received += bytes.size();
   give_up_place();
+  be_new_no_more();
   if (can_deliver() && held_.empty()) {
     handler_->on_receive(bytes);
   } else if (!ending()) {

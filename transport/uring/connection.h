@@ -41,6 +41,7 @@ class Connection final : public Resource, private BufferWaiter {
   void detached() override { handler_ = nullptr; }
 
   void buffers_free() override;
+  void be_new_no_more() noexcept;
   void wait_for_buffers();
   void received(int result, std::uint32_t flags);
   void take_bytes(std::string_view bytes);
@@ -63,6 +64,7 @@ class Connection final : public Resource, private BufferWaiter {
   bool paused_ = false;
   bool receiving_ = false;           // a receive is in the ring
   bool cancelling_receive_ = false;  // and is being cancelled
+  enum class Newcomer : std::uint8_t { yes, starved, no } newcomer_ = Newcomer::yes;
   bool waiting_for_buffers_ = false;
   ReceiveSide receive_side_ = ReceiveSide::open;
   Bytes held_;            // received while paused

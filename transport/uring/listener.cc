@@ -69,7 +69,7 @@ void Acceptor::detached() {
 void Acceptor::advance() {
   if (rest_timer_ != 0) return;
   // Those that were accepted last have not been heard yet: more would only queue behind them.
-  if (loop().buffers_for(*this).waiters().has_newcomer()) return rest_for(rest_for_buffers);
+  if (loop().starved_newcomers() > 0) return rest_for(rest_for_buffers);
   for (; accepts_ < accepts_per_turn; ++accepts_) {
     io_uring_sqe* entry = next_entry();
     io_uring_prep_accept(entry, descriptor(), nullptr, nullptr, SOCK_CLOEXEC);

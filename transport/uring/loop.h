@@ -55,6 +55,8 @@ class Loop {
   BufferRing& buffers_for(const Target& stream) noexcept {
     return stream.is_preferred ? *preferred_buffers_ : *buffers_;
   }
+  /// Connections whose first bytes have come, and wait for a buffer. Listeners wait for them.
+  std::size_t& starved_newcomers() noexcept { return starved_newcomers_; }
   Counters& counters() noexcept { return counters_; }
   void adopt(Resource& resource);
   void forget(Resource& resource);
@@ -87,6 +89,7 @@ class Loop {
   std::vector<Task> posted_, posted_now_;
   std::vector<Task> next_turn_;  // posted once the sockets have been looked at
   std::vector<Resource*> deferred_, deferred_now_;
+  std::size_t starved_newcomers_ = 0;
   Resource* first_resource_ = nullptr;
   bool poll_next_ = false;
   bool running_ = false;

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -107,6 +108,11 @@ Error socket_error(int error_number, const std::string& what) {
     }
   }();
   return Error{code, what + ": " + system_message(error_number)};
+}
+
+bool has_unread_bytes(int descriptor) {
+  int count = 0;
+  return ::ioctl(descriptor, FIONREAD, &count) == 0 && count > 0;
 }
 
 }  // namespace grey::transport::uring

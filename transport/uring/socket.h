@@ -31,4 +31,7 @@ Result<int> open_listening_socket(const Endpoint& endpoint);
 /// The error a caller can react to for what a socket call said about `what`.
 Error socket_error(int error_number, const std::string& what);
 
+/// Whether bytes have arrived that nobody has received yet.
+bool has_unread_bytes(int descriptor);
+
 }  // namespace grey::transport::uring
