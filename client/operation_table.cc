@@ -17,6 +17,8 @@ namespace {
 constexpr Duration suspect_time = std::chrono::seconds(1);
 constexpr std::uint32_t reply_overhead_bytes = 1024;
 constexpr std::uint32_t write_reply_bytes = 4096;
+/// Nodes allow a value twice this pace between them, and it has to get to the first of them, too.
+constexpr std::size_t slowest_bytes_per_ms = 4u << 10;
 
 // An operation's calls are told apart by their cookie: operation, attempt, first call or hedge.
 constexpr unsigned cookie_bits = 17;
@@ -54,6 +56,11 @@ void OperationTable::start(std::uint64_t id, RequestPtr request, MonotonicTime n
   options.all_replicas = request->terms.level == protocol::Level::all;
   // A node gives a missing replica a second before it says so.
   if (request->level == protocol::Level::all) options.read_attempt = options.submit_attempt;
+  // Else a value that needs longer than an attempt may take would never arrive.
+  const std::chrono::milliseconds travel((request->value.size() + request->expect.bytes().size()) /
+                                         slowest_bytes_per_ms);
+  options.submit_attempt += travel;
+  options.resolve_attempt += travel;
   const cluster::Token token = cluster::token_of(config_.tenant, request->key);
   Guide& guide = *this;
   const auto [place, is_new] =

@@ -42,6 +42,13 @@ TEST_F(LargeValues, WhatThereIsNoTimeForIsRefusedAndNotInDoubt) {
   EXPECT_EQ(all["ok"] + all["overloaded"], 200);
 }
 
+TEST_F(LargeValues, OneThatTravelsForLongerThanASmallOneMayTakeIsSentOnce) {
+  write_attempt_timeout = 20ms;  // a megabyte takes 50
+  put(connect(), 1, megabyte);
+  EXPECT_EQ(ends(), (Ends{{"ok", 1}}));
+  EXPECT_EQ(admitted(), 1u);
+}
+
 TEST_F(LargeValues, SmallOperationsPassThem) {
   OperationTable& table = connect();
   put(table, 50, megabyte);

@@ -30,7 +30,8 @@ struct Options {
   std::chrono::milliseconds connect_wait{10'000};
   /// After which a get goes on to another replica, and RESOLVE too.
   std::chrono::milliseconds attempt_timeout{1'000};
-  /// After which the fate of an unanswered write is asked for elsewhere.
+  /// After which the fate of an unanswered write is asked for elsewhere. A write, and that
+  /// question, get a second more for each 4 MB that it carries.
   std::chrono::milliseconds write_attempt_timeout{3'000};
   /// How often a connection is probed.
   std::chrono::milliseconds ping_interval{250};

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <optional>
 
 #include "cluster/node/testing/node_world.h"
 #include "sim/full_stack/client_process.h"
@@ -21,9 +22,10 @@ class WithClients : public ::testing::Test {
   /// One that has just begun to connect.
   OperationTable& new_client() {
     const auto number = static_cast<std::uint32_t>(clients_.size());
-    OperationTable& table = *clients_.emplace_back(
-        std::make_unique<OperationTable>(w.world.transport(first_client_host + number),
-                                         simulated_client_config(number, w.topology, w.random)));
+    client::Config config = simulated_client_config(number, w.topology, w.random);
+    config.flow.submit_attempt = write_attempt_timeout.value_or(config.flow.submit_attempt);
+    OperationTable& table = *clients_.emplace_back(std::make_unique<OperationTable>(
+        w.world.transport(first_client_host + number), std::move(config)));
     table.begin();
     return table;
   }
@@ -56,6 +58,7 @@ class WithClients : public ::testing::Test {
   }
 
   cluster::testing::NodeWorld w;
+  std::optional<Duration> write_attempt_timeout;  // of later clients
   std::uint64_t last_id = 0;
   int open = 0;
   std::vector<std::uint64_t> ended;  // ids
