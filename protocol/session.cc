@@ -239,6 +239,7 @@ bool Session::may_have_been_sent(std::uint64_t request_id) const noexcept {
   return core_->may_have_been_sent(request_id);
 }
 std::uint64_t Session::unread_output_bytes() const noexcept { return core_->unread_output_bytes(); }
+MonotonicTime Session::last_progress() const noexcept { return core_->last_progress(); }
 const PeerInfo& Session::peer() const noexcept { return core_->peer(); }
 SessionStats Session::stats() const noexcept { return core_->stats(); }
 void Session::fetch() const noexcept { prefetch(*core_); }

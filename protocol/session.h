@@ -154,6 +154,9 @@ class Session {
   /// What a peer that does not read makes grow: bytes serialised and not taken yet, and large
   /// answers under way.
   std::uint64_t unread_output_bytes() const noexcept;
+  /// When the peer last sent more than a sign of life: a message, a chunk, credit, or a part of a
+  /// frame that is not whole yet.
+  MonotonicTime last_progress() const noexcept;
   /// Valid once established.
   const PeerInfo& peer() const noexcept;
   SessionStats stats() const noexcept;

@@ -45,6 +45,9 @@ class Session::Core {
     const OutstandingRequest* request = requests_.find(request_id);
     return request == nullptr || request->sent;
   }
+  MonotonicTime last_progress() const noexcept {
+    return reader_.is_partial() ? last_receive_ : last_progress_;
+  }
   std::uint64_t unread_output_bytes() const noexcept {
     return out_.size() + out_streams_.answer_bytes();
   }
@@ -178,6 +181,7 @@ class Session::Core {
   bool goaway_received_ = false;
   MonotonicTime handshake_deadline_ = never;
   MonotonicTime last_receive_{};
+  MonotonicTime last_progress_{};  // by whole frames
 };
 
 }  // namespace grey::protocol

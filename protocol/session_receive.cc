@@ -63,6 +63,7 @@ void Session::Core::on_envelope(ByteView frame, ByteView envelope, std::uint16_t
   }
   if (is_control(kind)) return on_control(kind, envelope, at);
   control_budget_.earn(1);
+  last_progress_ = at.now;
   switch (kind) {
     case Kind::request:
       return on_request(envelope, flags, at);
@@ -130,6 +131,7 @@ void Session::Core::on_credit(const Credit& credit, Instant at) {
   if (const Status granted = send_window_.on_grant(totals); !granted) {
     return end(granted.error(), true, at);
   }
+  last_progress_ = at.now;
   pump(at);
 }
 

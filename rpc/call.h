@@ -26,6 +26,10 @@ struct CallOptions {
   /// When the caller gives up; travels to the peer as the time that remains. Brought forward to
   /// ConnectionOptions::call_timeout_max from now if it is later than that.
   MonotonicTime deadline = never;
+  /// Requests and answers may be long on their way. If this is later than `deadline`, a call that
+  /// has left is waited for until then, unless the peer sends nothing but signs of life for as long
+  /// as the call was given. The peer is told `deadline` all the same.
+  MonotonicTime deadline_with_progress{};
   /// The largest answer (its whole envelope) that the caller is willing to take; the room for it is
   /// reserved now, so that answers never wait.
   std::uint32_t reply_bytes_max = 64u << 10;

@@ -270,6 +270,9 @@ std::size_t Channel::calls_outstanding() const noexcept {
 }
 ChannelTraffic Channel::traffic() const noexcept { return impl_->traffic(); }
 const protocol::PeerInfo& Channel::peer() const noexcept { return impl_->connection().peer(); }
+MonotonicTime Channel::last_progress() const noexcept {
+  return impl_->connection().last_progress();
+}
 protocol::SessionStats Channel::stats() const { return impl_->connection().stats(); }
 
 }  // namespace grey::rpc

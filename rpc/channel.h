@@ -100,6 +100,8 @@ class Channel {
   const protocol::PeerInfo& peer() const noexcept;
   /// Of the current, or the last connection.
   protocol::SessionStats stats() const;
+  /// Likewise; see protocol::Session::last_progress().
+  MonotonicTime last_progress() const noexcept;
 
  private:
   class Impl;

@@ -34,6 +34,7 @@ bool Connection::is_open() const noexcept { return core_->is_open(); }
 std::size_t Connection::calls_outstanding() const noexcept { return core_->calls_outstanding(); }
 const protocol::PeerInfo& Connection::peer() const noexcept { return core_->peer(); }
 std::string Connection::peer_address() const { return core_->peer_address(); }
+MonotonicTime Connection::last_progress() const noexcept { return core_->last_progress(); }
 protocol::SessionStats Connection::stats() const { return core_->stats(); }
 std::uint64_t Connection::next_call_number() const noexcept { return core_->next_call_number(); }
 

@@ -125,6 +125,8 @@ class Connection {
   const protocol::PeerInfo& peer() const noexcept;
   std::string peer_address() const;
   protocol::SessionStats stats() const;
+  /// See protocol::Session::last_progress().
+  MonotonicTime last_progress() const noexcept;
   /// See ConnectionOptions::first_call_number.
   std::uint64_t next_call_number() const noexcept;
 

@@ -28,7 +28,8 @@ CallId ConnectionCore::call(const CallOptions& options, const protocol::Body& bo
   PendingCall& call = calls_.insert(sink, cookie, permit);
   const CallId id = call.id;
   const MonotonicTime now = instant().now;
-  const MonotonicTime deadline = std::min(options.deadline, now + options_.call_timeout_max);
+  const MonotonicTime latest = now + options_.call_timeout_max;
+  const MonotonicTime deadline = std::min(options.deadline, latest);
   if (state_ >= State::closing) {
     end_call(call, close_reason_, false);
   } else if (draining_) {
@@ -36,6 +37,8 @@ CallId ConnectionCore::call(const CallOptions& options, const protocol::Body& bo
   } else if (deadline <= now) {
     end_call(call, {ErrorCode::deadline_exceeded, "expired before it was sent"}, false);
   } else {
+    call.deadline_with_progress = std::min(options.deadline_with_progress, latest);
+    call.timeout = deadline - now;
     deadlines_.set(PendingCalls::slot_of(id), deadline, now);
     submit(call, options, deadline, body);
     if (deadline < armed_at_) arm(deadlines_.next());
@@ -175,12 +178,21 @@ void ConnectionCore::expire_calls() {
   for (const std::uint32_t slot : due_) expired.push_back(calls_.at(slot).id);
   for (const CallId id : expired) {
     PendingCall* call = calls_.find(id);
-    if (call == nullptr || call->ended) continue;
+    if (call == nullptr || call->ended || prolong(*call)) continue;
     Reply reply;
     reply.code = ErrorCode::deadline_exceeded;
     reply.sent = withdraw(*call, ErrorCode::deadline_exceeded);
     complete(*call, reply);
   }
+}
+
+// Not one that has yet to leave: it would come with no time left, and can go elsewhere for nothing.
+bool ConnectionCore::prolong(const PendingCall& call) {
+  const MonotonicTime until =
+      std::min(call.deadline_with_progress, session_.last_progress() + call.timeout);
+  if (until <= now_.now || !may_have_been_sent(call)) return false;
+  deadlines_.set(PendingCalls::slot_of(call.id), until, now_.now);
+  return true;
 }
 
 // The peer takes no more. It may close as soon as what has been sent is answered, so what has not
@@ -199,8 +211,7 @@ void ConnectionCore::end_all_calls() {
   for (const CallId id : calls_.ids()) {
     PendingCall& call = *calls_.find(id);
     if (call.ended) continue;
-    const bool sent = call.request_id != 0 && session_.may_have_been_sent(call.request_id);
-    end_call(call, close_reason_, sent);
+    end_call(call, close_reason_, may_have_been_sent(call));
   }
 }
 

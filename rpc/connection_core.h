@@ -58,6 +58,7 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   const protocol::PeerInfo& peer() const noexcept { return session_.peer(); }
   std::string peer_address() const;
   protocol::SessionStats stats() const { return session_.stats(); }
+  MonotonicTime last_progress() const noexcept { return session_.last_progress(); }
   std::uint64_t next_call_number() const noexcept { return calls_.next_number(); }
 
  private:
@@ -124,6 +125,11 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void complete_ended();
   void complete(PendingCall& call, const Reply& reply);
   void expire_calls();
+  /// Of a call whose time is over. False: it gets no more.
+  bool prolong(const PendingCall& call);
+  bool may_have_been_sent(const PendingCall& call) const noexcept {
+    return call.request_id != 0 && session_.may_have_been_sent(call.request_id);
+  }
   void end_unsent_calls(const Error& reason);
   void end_all_calls();
 

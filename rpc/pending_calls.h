@@ -18,7 +18,9 @@ struct PendingCall {
   std::uint64_t cookie = 0;
   breaker::Permit permit;
   std::uint64_t request_id = 0;  // of the session; 0: it has not been given to the session
-  bool ended = false;            // its completion is on its way
+  MonotonicTime deadline_with_progress{};
+  Duration timeout{};  // from the call to its deadline
+  bool ended = false;  // its completion is on its way
   std::uint32_t next_free = 0;
 };
 
