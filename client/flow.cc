@@ -9,6 +9,7 @@ namespace grey::client {
 namespace {
 // Windows are renewed without a pause this often in a row; then the flow slows down.
 constexpr std::uint32_t rewindows_at_once_max = 3;
+constexpr int doublings_max = 4;
 // What a page with one key takes more than the answer of a get.
 constexpr std::uint32_t page_overhead_bytes = 16u << 10;
 }  // namespace
@@ -43,7 +44,7 @@ Action Flow::next(MonotonicTime now) {
   if (const MonotonicTime until = std::min(give_up_home_, guide_.home_expected_until(token_, now));
       until > now && !is_read()) {
     phase_ = Phase::waiting;
-    return {.submission = {}, .at = until, .on_node_up = true};
+    return {.submission = {}, .at = until, .on_node_news = true};
   }
   for (const NodeId node : candidates) {
     if (!is_tried(node)) return send(node, now);
@@ -53,23 +54,26 @@ Action Flow::next(MonotonicTime now) {
 
 Action Flow::send(NodeId node, MonotonicTime now) {
   Action action{.kind = Action::Kind::send, .node = node, .submission = {}};
+  action.at_with_progress = deadline_ - std::min(options_.reserve, (deadline_ - now) / 4);
+  // One that is slow may be the node's fault. More say that the work is long: a large value, say.
+  const int times = 1 << std::clamp(timeouts_ - 1, 0, doublings_max);
   if (doubt_) {
     attempt_ = AttemptKind::resolve;
     action.submission = *doubt_;
-    action.at = std::min(deadline_, now + options_.resolve_attempt);
+    action.at = std::min(deadline_, now + times * options_.resolve_attempt);
   } else if (is_read()) {
     attempt_ = AttemptKind::read;
     action.reply_bytes_max = reply_bytes_max_;
     const bool gathers = type_ == OperationType::list || type_ == OperationType::explain;
-    action.at =
-        std::min(deadline_, now + (gathers ? options_.list_attempt : options_.read_attempt));
+    action.at = std::min(deadline_,
+                         now + times * (gathers ? options_.list_attempt : options_.read_attempt));
   } else {
     attempt_ = AttemptKind::submit;
     result_.submission = {guide_.next_operation(), guide_.window(token_)};
     action.submission = result_.submission;
-    const Duration reserve = std::min(options_.resolve_reserve, (deadline_ - now) / 4);
-    action.at = std::min(deadline_ - reserve, now + options_.submit_attempt);
+    action.at = std::min(action.at_with_progress, now + times * options_.submit_attempt);
   }
+  attempt_due_ = action.at;
   action.attempt = attempt_;
   action.refresh = std::exchange(refresh_, false);
   node_ = node;
@@ -89,6 +93,7 @@ Action Flow::on_reply(const FlowReply& reply, MonotonicTime now) {
     return finish(reply.end.code, std::string(reply.detail));
   }
   last_error_ = {reply.end.code, std::string(reply.detail)};
+  if (now >= attempt_due_) ++timeouts_;
   if (meaning == Meaning::in_doubt) {
     doubt_ = result_.submission;
     tried_.clear();
@@ -219,7 +224,7 @@ Action Flow::wait_for_nodes(MonotonicTime now) {
   phase_ = Phase::waiting;
   return {.submission = {},
           .at = result_.attempts == 0 ? give_up_connecting_ : deadline_,
-          .on_node_up = true};
+          .on_node_news = true};
 }
 
 Action Flow::expire() {

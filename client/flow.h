@@ -51,6 +51,7 @@ class Guide {
   virtual bool may_retry(MonotonicTime now) = 0;
 };
 
+/// Attempts that run out of their time again and again get twice as much each time.
 struct FlowOptions {
   Duration read_attempt = std::chrono::seconds(1);
   /// A page is many reads, and the node that makes it answers early with what it has. So does one
@@ -62,8 +63,9 @@ struct FlowOptions {
   Duration submit_attempt = std::chrono::seconds(3);
   /// How long an operation waits for the first node to be up.
   Duration connect_wait = std::chrono::seconds(10);
-  /// Kept back from a submission's time, to find out what became of it.
-  Duration resolve_reserve = std::chrono::seconds(1);
+  /// Kept back from a submission's time, to find out what became of it; and from an answer that
+  /// only trickles in, to ask another node.
+  Duration reserve = std::chrono::seconds(1);
   /// Of retries: nodes were asked, none did it, all are asked again.
   breaker::BackoffOptions retry{.base = std::chrono::milliseconds(100),
                                 .cap = std::chrono::seconds(30),
@@ -98,7 +100,7 @@ struct FlowResult {
 struct Action {
   enum class Kind : std::uint8_t {
     send,   // `attempt` to `node`, with `at` as its deadline; then on_reply()
-    wait,   // until `at`, or (if on_node_up) a node comes up or fails to; then on_wake()
+    wait,   // until `at`, or (if on_node_news) a node comes up or fails to; then on_wake()
     finish  // result() is the outcome
   };
   Kind kind = Kind::wait;
@@ -107,7 +109,8 @@ struct Action {
   Submission submission;              // submit: to be sent; resolve: in question
   std::uint32_t reply_bytes_max = 0;  // read
   MonotonicTime at{};
-  bool on_node_up = false;
+  MonotonicTime at_with_progress{};  // send: see rpc::CallOptions::deadline_with_progress
+  bool on_node_news = false;
   bool refresh = false;  // the topology is to be asked for again
 };
 
@@ -185,12 +188,14 @@ class Flow {
   Phase phase_ = Phase::idle;
   AttemptKind attempt_ = AttemptKind::read;
   NodeId node_ = 0;
+  MonotonicTime attempt_due_{};
   std::optional<Submission> doubt_;  // sent, and nobody knows what became of it
   bool cancelled_ = false;
   bool refresh_ = false;
   std::uint32_t reply_bytes_max_ = 0;
   std::uint32_t rewindows_ = 0;
   std::uint32_t pauses_ = 0;
+  int timeouts_ = 0;  // attempts that have failed after all their time
   breaker::Backoff backoff_;
   Refusal refusal_;            // of the last node that was asked in this pass; ok: none was
   std::vector<NodeId> tried_;  // in this pass

@@ -88,6 +88,24 @@ TEST(Flow, AGetGoesToAnotherReplicaAfterItsAttempt) {
   EXPECT_TRUE(story.ends(ErrorCode::not_found));
 }
 
+TEST(Flow, AttemptsThatKeepRunningOutOfTimeGetMore) {
+  for (const OperationType type : {OperationType::get, OperationType::resolve}) {
+    Story story(type);
+    for (const Duration given : {1s, 1s, 2s, 4s}) {
+      if (story.last.kind == Kind::wait) story.wake();
+      EXPECT_EQ(story.last.at - story.now, given);
+      story.silence();
+    }
+  }
+}
+
+TEST(Flow, AttemptsThatFailAtOnceGetNoMoreTime) {
+  Story story(OperationType::get);
+  story.refused();
+  story.reply(ErrorCode::no_quorum);
+  EXPECT_EQ(story.last.at, story.now + 1s);
+}
+
 TEST(Flow, AGetAsksAgainAfterAPauseUntilItsDeadline) {
   Story story(OperationType::get);
   const MonotonicTime begin = story.now;
@@ -245,7 +263,7 @@ TEST(Flow, OverloadIsWaitedOut) {
                                 story.now));
   ASSERT_EQ(story.last.kind, Kind::wait);
   EXPECT_GE(story.last.at, story.now + 250ms);
-  EXPECT_FALSE(story.last.on_node_up);
+  EXPECT_FALSE(story.last.on_node_news);
   story.wake();
   EXPECT_TRUE(story.sends(1, AttemptKind::submit));
 }
@@ -301,7 +319,7 @@ TEST(Flow, WaitsForANodeAndSaysWhyNoneCame) {
   Flow lonely(OperationType::get, cluster::Token{}, options, guide);
   const Action wait = lonely.start(story.now, story.now + 10s);
   ASSERT_EQ(wait.at, story.now + 2s);
-  EXPECT_TRUE(wait.on_node_up);
+  EXPECT_TRUE(wait.on_node_news);
   EXPECT_EQ(lonely.on_wake(wait.at).kind, Kind::finish);
   EXPECT_EQ(lonely.result().code, ErrorCode::connection_refused);
 }

@@ -82,7 +82,7 @@ void OperationTable::carry_out(Running& running, Action action, MonotonicTime no
         return finish(running.id);
       case Action::Kind::wait:
         if (running.flow.is_asking()) return;  // cancelled: the call's end is awaited
-        running.waits_for_node = action.on_node_up;
+        running.waits_for_node = action.on_node_news;
         running.timer = transport_.schedule_at(action.at, [this, id = running.id] { wake(id); });
         return;
       case Action::Kind::send:
@@ -131,13 +131,18 @@ void OperationTable::wake_for_room(flowcontrol::WorkWindow& window) {
 
 // Gets that left before it was known how large their values are may be refused for that alone. They
 // ask again as if they had not left, once: as retries they would be far beyond the budget.
-void OperationTable::pace_by(Running& running, const rpc::Reply& reply, FlowReply& read) {
-  if (running.flow.type() != OperationType::get || !reply.answered) return;
+void OperationTable::pace_by(Running& running, const rpc::Reply& reply, MonotonicTime now,
+                             FlowReply& read) {
+  if (running.room.window == nullptr) return;
   Pacer& pacer = *running.pacer;
+  const Duration took = now - running.asked_at;
+  if (running.flow.type() != OperationType::get)
+    return pacer.note_write(running.room, took, reply.ok());
+  if (!reply.answered) return;
   if (reply.ok() || reply.code == ErrorCode::not_found) {
-    pacer.note_answer(reply.body.size());
+    pacer.note_answer(reply.body.size(), took);
   } else if (reply.code == ErrorCode::reply_too_large) {
-    pacer.note_answer(std::uint64_t{4} * running.asked.reply_bytes_max);  // a guess
+    pacer.note_size(std::uint64_t{4} * running.asked.reply_bytes_max);  // a guess
   } else if (reply.code == ErrorCode::overloaded && pacer.do_answers_crowd() &&
              !std::exchange(running.was_crowded_out, true)) {
     read.end = {ErrorCode::overloaded, false, false};
@@ -182,6 +187,7 @@ bool OperationTable::call(Running& running, std::size_t which, NodeId node) {
   rpc::CallOptions options;
   options.method = method_of(running.flow.type(), action.attempt);
   options.deadline = action.at;
+  options.deadline_with_progress = action.at_with_progress;
   options.reply_bytes_max =
       action.attempt == AttemptKind::read ? action.reply_bytes_max : write_reply_bytes;
   options.tenant = config_.tenant;
@@ -231,7 +237,7 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   Running& running = found->second;
   if (cookie != cookie_of(id, running.attempts, which) || !running.calls[which].out) return;
   running.calls[which].out = false;
-  note_node(running.calls[which].node, reply);
+  note_node(running.calls[which].node, reply, running.asked.at);
   if (running.is_asking()) {
     const Meaning meaning =
         meaning_of(running.asked.attempt, {reply.code, reply.sent, reply.answered});
@@ -242,7 +248,7 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   const MonotonicTime now = transport_.now();
   note_latency(running, which, reply, now);
   FlowReply read = read_reply(running, reply);
-  pace_by(running, reply, read);
+  pace_by(running, reply, now, read);
   flowcontrol::WorkWindow* const window = leave_room(running);
   carry_out(running, running.flow.on_reply(read, now), now);
   if (window != nullptr) wake_for_room(*window);
@@ -256,11 +262,13 @@ void OperationTable::note_latency(const Running& running, std::size_t which,
   if (which == 1) counters_.hedges_won.add();
 }
 
-void OperationTable::note_node(NodeId node, const rpc::Reply& reply) {
-  const bool is_silent =
-      reply.sent && !reply.answered && reply.code == ErrorCode::deadline_exceeded;
+void OperationTable::note_node(NodeId node, const rpc::Reply& reply, MonotonicTime due) {
+  // Whether it says so itself or nothing at all.
+  const bool is_out_of_time =
+      (reply.code == ErrorCode::deadline_exceeded || reply.code == ErrorCode::outcome_unknown) &&
+      reply.sent && transport_.now() >= due;
   const bool is_cut_off = reply.answered && reply.code == ErrorCode::no_quorum;
-  if (is_silent || is_cut_off) {
+  if (is_out_of_time || is_cut_off) {
     map_.set_suspect(node, transport_.now() + suspect_time);
   } else if (reply.answered) {
     map_.clear_suspect(node);

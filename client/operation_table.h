@@ -105,7 +105,7 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   void on_node_news() override;
 
   FlowReply read_reply(Running& running, const rpc::Reply& reply);
-  void note_node(NodeId node, const rpc::Reply& reply);
+  void note_node(NodeId node, const rpc::Reply& reply, MonotonicTime due);
   void carry_out(Running& running, Action action, MonotonicTime now);
   /// False: it waits for it.
   bool ask_for_room(Running& running, const Action& action);
@@ -113,7 +113,8 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   static flowcontrol::WorkWindow* leave_room(Running& running) noexcept;
   static void stop_waiting_for_room(Running& running) noexcept;
   void wake_for_room(flowcontrol::WorkWindow& window);
-  static void pace_by(Running& running, const rpc::Reply& reply, FlowReply& read);
+  static void pace_by(Running& running, const rpc::Reply& reply, MonotonicTime now,
+                      FlowReply& read);
   bool send(Running& running, const Action& action, MonotonicTime now);
   bool call(Running& running, std::size_t which, NodeId node);
   static bool is_quick_read(const Running& running) noexcept;

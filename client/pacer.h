@@ -1,12 +1,14 @@
 // How much a client asks of one node at a time. A program may have far more under way than a node
 // takes from one connection; the rest waits here, in order, before its attempt's time begins to run
-// (ADR 0042). Gets, small writes and large writes do not wait for one another.
+// (ADR 0042), and less goes over a slow link (ADR 0044). Gets, small writes and large writes do not
+// wait for one another.
 //
 // Pure. Not thread-safe.
 #pragma once
 #include <algorithm>
 #include <cstdint>
 
+#include "flowcontrol/delay_limit.h"
 #include "flowcontrol/work_window.h"
 #include "protocol/session_config.h"
 
@@ -19,6 +21,8 @@ class Pacer {
   /// Of each kind: below what a session queues, and what a node with the default budget keeps of
   /// answers that are not read.
   static constexpr std::uint64_t bytes_max = 4u << 20;
+  /// Where attempts take longer, fewer are made at a time. Above a round trip around the world.
+  static constexpr Duration delay_target = std::chrono::seconds(1);
 
   /// Where an attempt needs room, and how much.
   struct Claim {
@@ -28,14 +32,25 @@ class Pacer {
 
   Claim claim_of_get() noexcept { return {&gets_, 1}; }
   Claim claim_of_write(std::uint64_t bytes) noexcept {
-    const bool is_large = bytes > protocol::LaneLimits().chunk_threshold_bytes;
-    return {is_large ? &large_writes_ : &small_writes_, std::max(bytes, bytes_max / calls_max)};
+    const std::uint64_t cost = std::max(bytes, bytes_max / calls_max);
+    return {&writes_of(cost), cost};
   }
 
+  /// The attempt has ended, and still has its room.
+  void note_write(const Claim& claim, Duration took, bool is_done) noexcept {
+    writes_of(claim.cost).note_end(claim.cost, took, is_done);
+  }
   /// Nobody knows how large a value is before it comes: the next are taken to be like the last few.
-  void note_answer(std::uint64_t bytes) noexcept {
+  void note_size(std::uint64_t bytes) noexcept {
     usual_answer_bytes_ = (7 * usual_answer_bytes_ + std::min(bytes, bytes_max)) / 8;
-    gets_.set_limit(are_answers_large() ? bytes_max / usual_answer_bytes_ : calls_max);
+    gets_.set_limit(are_answers_large()
+                        ? std::max<std::uint64_t>(1, answers_.bytes() / usual_answer_bytes_)
+                        : calls_max);
+  }
+  /// A get has its answer, and still its room.
+  void note_answer(std::uint64_t bytes, Duration took) noexcept {
+    answers_.note_end(bytes, took, gets_.is_full());
+    note_size(bytes);
   }
   std::uint64_t usual_answer_bytes() const noexcept { return usual_answer_bytes_; }
   /// More is wanted than there is room for the answers of, by what is known of them now.
@@ -44,11 +59,17 @@ class Pacer {
   }
 
  private:
-  bool are_answers_large() const noexcept { return usual_answer_bytes_ > bytes_max / calls_max; }
+  bool are_answers_large() const noexcept {
+    return usual_answer_bytes_ * calls_max > answers_.bytes();
+  }
+  flowcontrol::PacedWindow& writes_of(std::uint64_t cost) noexcept {
+    return cost > protocol::LaneLimits().chunk_threshold_bytes ? large_writes_ : small_writes_;
+  }
 
   flowcontrol::WorkWindow gets_{calls_max};
-  flowcontrol::WorkWindow small_writes_{bytes_max};
-  flowcontrol::WorkWindow large_writes_{bytes_max};
+  flowcontrol::DelayLimit answers_{bytes_max, delay_target};
+  flowcontrol::PacedWindow small_writes_{bytes_max, delay_target};
+  flowcontrol::PacedWindow large_writes_{bytes_max, delay_target};
   std::uint64_t usual_answer_bytes_ = 0;
 };
 

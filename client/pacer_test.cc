@@ -14,18 +14,37 @@ std::uint64_t fill(Pacer::Claim claim) {
 }
 
 void answer_often(Pacer& pacer, std::uint64_t bytes) {
-  for (int i = 0; i < 200; ++i) pacer.note_answer(bytes);
+  for (int i = 0; i < 200; ++i) pacer.note_answer(bytes, {});
+}
+
+/// One that has found its link to be fast.
+Pacer wide_open() {
+  Pacer pacer;
+  for (const Pacer::Claim claim :
+       {pacer.claim_of_write(Pacer::bytes_max), pacer.claim_of_write(0), pacer.claim_of_get()}) {
+    for (std::uint64_t i = 0; i < Pacer::calls_max; ++i) {
+      fill(claim);
+      if (claim.window == pacer.claim_of_get().window) {
+        pacer.note_answer(Pacer::bytes_max, {});
+      } else {
+        pacer.note_write(claim, {}, true);
+      }
+    }
+    claim.window->leave(claim.window->used());
+  }
+  answer_often(pacer, 0);
+  return pacer;
 }
 
 TEST(Pacer, LargeWritesAreBoundedByBytesSmallOnesAndGetsByNumberAndEachByItself) {
-  Pacer pacer;
+  Pacer pacer = wide_open();
   EXPECT_EQ(fill(pacer.claim_of_write(Pacer::bytes_max / 4)), 4u);
   EXPECT_EQ(fill(pacer.claim_of_write(0)), Pacer::calls_max + 1) << "the cost is rounded down";
   EXPECT_EQ(fill(pacer.claim_of_get()), Pacer::calls_max);
 }
 
 TEST(Pacer, GetsFollowTheSizeOfAnswersBothWays) {
-  Pacer pacer;
+  Pacer pacer = wide_open();
   answer_often(pacer, Pacer::bytes_max / 4);
   EXPECT_FALSE(pacer.do_answers_crowd());
   EXPECT_EQ(fill(pacer.claim_of_get()), 4u);
@@ -33,6 +52,19 @@ TEST(Pacer, GetsFollowTheSizeOfAnswersBothWays) {
   answer_often(pacer, 0);
   EXPECT_EQ(fill(pacer.claim_of_get()), Pacer::calls_max - 4);
   EXPECT_FALSE(pacer.do_answers_crowd()) << "full, but not for their size";
+}
+
+TEST(Pacer, WhatIsSlowNarrowsItsOwnKindOnly) {
+  constexpr std::uint64_t bytes = Pacer::bytes_max / 4;
+  Pacer pacer = wide_open();
+  answer_often(pacer, bytes);
+  for (int i = 0; i < 4; ++i) {
+    pacer.note_write(pacer.claim_of_write(bytes), 2 * Pacer::delay_target, true);
+    pacer.note_answer(bytes, 4 * Pacer::delay_target);
+  }
+  EXPECT_EQ(fill(pacer.claim_of_write(bytes)), 2u);
+  EXPECT_EQ(fill(pacer.claim_of_get()), 1u);
+  EXPECT_GE(fill(pacer.claim_of_write(0)), Pacer::calls_max);
 }
 
 TEST(Pacer, NothingIsTooLargeToGoAlone) {

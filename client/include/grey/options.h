@@ -28,10 +28,12 @@ struct Options {
   std::chrono::milliseconds timeout{10'000};
   /// How long an operation waits for the first node to be reachable (at most its timeout).
   std::chrono::milliseconds connect_wait{10'000};
-  /// After which a get goes on to another replica, and RESOLVE too.
+  /// After which a get goes on to another replica, and RESOLVE too; not while that node keeps
+  /// sending answers or taking requests: the link may be slow. From an operation's second attempt
+  /// that has run out of time, each gets twice as much.
   std::chrono::milliseconds attempt_timeout{1'000};
-  /// After which the fate of an unanswered write is asked for elsewhere. A write, and that
-  /// question, get a second more for each 4 MB that it carries.
+  /// Likewise, after which the fate of an unanswered write is asked for elsewhere. A write, and
+  /// that question, get a second more for each 4 MB that it carries.
   std::chrono::milliseconds write_attempt_timeout{3'000};
   /// How often a connection is probed.
   std::chrono::milliseconds ping_interval{250};
