@@ -257,6 +257,13 @@ bool PeerLinks::is_connected(NodeId node) const {
   return found != peers_.end() && found->second->is_up();
 }
 
+bool PeerLinks::has_progressed(NodeId node, MonotonicTime since) const {
+  if (!is_connected(node)) return false;
+  const Peer& other = *peers_.at(node);
+  return other.channel(Lane::data).last_progress() > since ||
+         other.channel(Lane::bulk).last_progress() > since;
+}
+
 bool PeerLinks::reachable(NodeId node) const {
   return is_connected(node) && peers_.at(node)->detector.verdict().health < PeerHealth::suspect;
 }

@@ -103,6 +103,8 @@ class PeerLinks final : public PeerSender,
   void judge_peers(Duration late);
   /// Its control lane answers and its data lane is connected.
   bool is_connected(NodeId node) const override;
+  /// On its data lane or its bulk lane.
+  bool has_progressed(NodeId node, MonotonicTime since) const override;
 
   /// Calls a method of another node on the lane that is chosen; `done` as for rpc::Channel::call().
   /// For everything but the register's messages. `to` is in the topology and not this node.

@@ -173,7 +173,7 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step step, M
       return end(handle, running.operation.take_result(), now);
     case Step::Kind::wait:
       if (step.hurry) wait_shortly(running, now);
-      if (running.operation.waits_for_all()) leave_room(handle, running);
+      if (running.operation.waits_for_all()) leave_room(handle, running, true, now);
       break;
     case Step::Kind::turn:
       ++running.step;
@@ -454,7 +454,7 @@ void Coordinator::end(OperationHandle handle, OperationResult&& result, Monotoni
   Running& running = *ended;
   count_reply_values(running, 0);
   operation_bytes_ -= running.request_bytes;
-  leave_room(handle, running);
+  leave_room(handle, running, result.error == ErrorCode::ok, now);
   const OperationRequest& request = running.operation.request();
   HomeRange& home = running.home;
   home.round_seen = std::max(home.round_seen, running.operation.round_seen());

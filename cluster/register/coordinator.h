@@ -25,7 +25,7 @@
 #include "cluster/register/patience.h"
 #include "cluster/register/range_map.h"
 #include "cluster/register/timer_queue.h"
-#include "flowcontrol/work_window.h"
+#include "flowcontrol/delay_limit.h"
 
 namespace grey::cluster {
 
@@ -63,6 +63,9 @@ class CoordinatorEnvironment {
   virtual bool reachable(NodeId node) const = 0;
   /// Whether messages can be sent to it at all; a node that is merely slow is connected.
   virtual bool is_connected(NodeId node) const { return reachable(node); }
+  /// Whether another node has been taking this one's messages, or answering them, after that time.
+  /// Only where a message that is lost is reported as a failure.
+  virtual bool has_progressed(NodeId, MonotonicTime) const { return false; }
   /// Whether this node's own replica of the range can answer; false while it recovers (rule 17).
   virtual bool has_vote(RangeToken) const { return true; }
   /// The node's wall clock (BallotSource::unix_time_ms()).
@@ -79,6 +82,7 @@ struct CoordinatorOptions {
   std::uint64_t sequence_step = 1;
   /// A round without enough answers; longer with a value (time_for_value()). Answers may have
   /// values, too: an operation that runs into it again and again waits twice as long each time.
+  /// PREPARE and ACCEPT go on while those they need have made progress within this time.
   Duration step_timeout = std::chrono::seconds(1);
   /// For stragglers behind a majority that does not agree; or three times what that has taken.
   Duration settle_time = std::chrono::milliseconds(20);
@@ -115,6 +119,7 @@ struct CoordinatorOptions {
   std::size_t operation_bytes_max = 1u << 30;
   /// Values of writes that have begun and are not chosen; further writes wait, for half of their
   /// time at most, and then end as overloaded. Large values travel apart and hold up no small ones.
+  /// Less at first, and where writes take more than half of `step_timeout`.
   std::size_t small_values_bytes_max = 4u << 20;
   std::size_t large_values_bytes_max = 8u << 20;  // what time_for_value() expects in a step_timeout
   std::size_t large_value_bytes_min = 256u << 10;
@@ -236,7 +241,8 @@ class Coordinator final : private BallotSource {
     MonotonicTime deadline;
     MonotonicTime due = never;       // of the current step
     MonotonicTime timer_at = never;  // of its timer that counts
-    bool is_round = false;           // what is due is the end of a round's patience
+    MonotonicTime has_room_since = {};
+    bool is_round = false;  // what is due is the end of a round's patience
     std::uint8_t rounds_timed_out = 0;
     std::uint8_t nearest = 0;  // of the current round
     std::uint32_t step = 0;
@@ -323,10 +329,10 @@ class Coordinator final : private BallotSource {
   void end_in_line(std::list<OperationHandle>& part, ErrorCode error, const Record& record,
                    MonotonicTime now);
 
-  flowcontrol::WorkWindow& room_for(const Running& running) noexcept;
+  flowcontrol::PacedWindow& room_for(const Running& running) noexcept;
   /// False: it waits.
   bool ask_for_room(OperationHandle handle, Running& running, MonotonicTime now);
-  void leave_room(OperationHandle handle, Running& running);
+  void leave_room(OperationHandle handle, Running& running, bool is_chosen, MonotonicTime now);
   /// False if there is none.
   bool run_next_with_room(MonotonicTime now);
   void check_room() const;
@@ -345,6 +351,10 @@ class Coordinator final : private BallotSource {
   void set_timer(const Timer& timer);
   bool still_counts(const Timer& timer) const;
   void on_timer(OperationHandle handle, Running& running, MonotonicTime now);
+  void on_range_timer(RangeToken token, HomeRange& home, MonotonicTime now);
+  /// Whether a majority is lacking, and replicas that make progress would complete it.
+  bool is_majority_on_its_way(const Running& running, MonotonicTime now) const;
+  bool is_majority_on_its_way(const HomeRange& home, MonotonicTime now) const;
 
   CoordinatorOptions options_;
   Random random_;
@@ -360,8 +370,10 @@ class Coordinator final : private BallotSource {
   HomeKeys home_keys_;
   Patience read_patience_;
   Patience write_patience_;
-  flowcontrol::WorkWindow small_values_{options_.small_values_bytes_max};
-  flowcontrol::WorkWindow large_values_{options_.large_values_bytes_max};
+  flowcontrol::PacedWindow small_values_{options_.small_values_bytes_max,
+                                         options_.step_timeout / 2};
+  flowcontrol::PacedWindow large_values_{options_.large_values_bytes_max,
+                                         options_.step_timeout / 2};
   Latecomers latecomers_;
   Absences absences_;  // kept only from when a majority is missed
   // Patience has ended with this node's own replica, and it has not answered anything since. It

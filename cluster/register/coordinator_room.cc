@@ -11,13 +11,14 @@
 
 namespace grey::cluster {
 
-flowcontrol::WorkWindow& Coordinator::room_for(const Running& running) noexcept {
+flowcontrol::PacedWindow& Coordinator::room_for(const Running& running) noexcept {
   return running.value_bytes() >= options_.large_value_bytes_min ? large_values_ : small_values_;
 }
 
 bool Coordinator::ask_for_room(OperationHandle handle, Running& running, MonotonicTime now) {
   if (room_for(running).enter_or_wait(handle, running.value_bytes())) {
     running.room = Running::Room::held;
+    running.has_room_since = now;
     return true;
   }
   running.room = Running::Room::awaited;
@@ -28,10 +29,14 @@ bool Coordinator::ask_for_room(OperationHandle handle, Running& running, Monoton
   return false;
 }
 
-void Coordinator::leave_room(OperationHandle handle, Running& running) {
+void Coordinator::leave_room(OperationHandle handle, Running& running, bool is_chosen,
+                             MonotonicTime now) {
   const Running::Room room = std::exchange(running.room, Running::Room::none);
-  if (room == Running::Room::held) room_for(running).leave(running.value_bytes());
-  if (room == Running::Room::awaited) room_for(running).stop_waiting(handle);
+  if (room == Running::Room::none) return;
+  flowcontrol::PacedWindow& window = room_for(running);
+  if (room == Running::Room::awaited) return window.stop_waiting(handle);
+  window.note_end(running.value_bytes(), now - running.has_room_since, is_chosen);
+  window.leave(running.value_bytes());
 }
 
 bool Coordinator::run_next_with_room(MonotonicTime now) {
@@ -61,7 +66,7 @@ void Coordinator::check_room() const {
   });
   GREY_CHECK(held_bytes == small_values_.used() + large_values_.used());
   GREY_CHECK(waiting == waiting_for_room());
-  for (const flowcontrol::WorkWindow* room : {&small_values_, &large_values_}) {
+  for (const flowcontrol::PacedWindow* room : {&small_values_, &large_values_}) {
     GREY_CHECK(room->waiting() == 0 || room->is_full());
   }
 }

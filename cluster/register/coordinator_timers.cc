@@ -19,7 +19,7 @@ void Coordinator::tick(MonotonicTime now) {
     timers_.pop();
     if (!counts) continue;
     if (timer.for_range) {
-      settle_range(timer.target, ranges_[timer.target], false, now);
+      on_range_timer(timer.target, ranges_[timer.target], now);
     } else {
       on_timer(timer.target, operations_.at(timer.target), now);
     }
@@ -42,9 +42,47 @@ void Coordinator::on_timer(OperationHandle handle, Running& running, MonotonicTi
   if (running.due > now) return watch(handle, running);  // it was set for an earlier step
   if (running.room == Running::Room::awaited) return refuse(handle, ErrorCode::overloaded, now);
   if (running.spared.any()) return ask_spared(handle, running, now);
+  if (running.is_round && is_majority_on_its_way(running, now)) {
+    running.due = now + options_.step_timeout;
+    return watch(handle, running);
+  }
   running.due = never;
   running.rounds_timed_out += running.is_round ? 1 : 0;
   execute(handle, running, running.operation.on_timeout(), now);
+}
+
+void Coordinator::on_range_timer(RangeToken token, HomeRange& home, MonotonicTime now) {
+  if (home.is_refused || !is_majority_on_its_way(home, now))
+    return settle_range(token, home, false, now);
+  home.due = now + options_.acquire_timeout;
+  set_timer({home.due, token, true});
+}
+
+// Another round would stand behind this one on the same links, and bring its values again
+// (ADR 0044). Not so with reads: the next one asks replicas that this one has not.
+bool Coordinator::is_majority_on_its_way(const Running& running, MonotonicTime now) const {
+  if (running.stages.last.kind == RoundKind::read) return false;
+  const Operation& operation = running.operation;
+  const ReplicaSet& replicas = operation.request().placement.replicas;
+  std::size_t granted = 0, coming = 0;
+  for (std::size_t i = 0; i < replicas.count; ++i) {
+    if (operation.settled(i)) {
+      granted += operation.useless(i) ? 0 : 1;
+    } else {
+      coming += environment_.has_progressed(replicas.nodes[i], now - options_.step_timeout) ? 1 : 0;
+    }
+  }
+  return granted < replicas.majority() && granted + coming >= replicas.majority();
+}
+
+bool Coordinator::is_majority_on_its_way(const HomeRange& home, MonotonicTime now) const {
+  std::size_t likely = 0;
+  for (std::size_t i = 0; i < home.replicas.count; ++i) {
+    likely += home.settled[i] ? home.granted[i]
+                              : environment_.has_progressed(home.replicas.nodes[i],
+                                                            now - options_.acquire_timeout);
+  }
+  return likely >= home.replicas.majority();
 }
 
 void Coordinator::watch(OperationHandle handle, Running& running) {

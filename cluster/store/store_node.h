@@ -42,6 +42,8 @@ class PeerSender {
   virtual bool reachable(NodeId node) const = 0;
   /// Whether messages can be sent to it at all.
   virtual bool is_connected(NodeId node) const { return reachable(node); }
+  /// As a coordinator's environment tells it.
+  virtual bool has_progressed(NodeId, MonotonicTime) const { return false; }
 };
 
 struct StoreNodeOptions {
@@ -158,6 +160,9 @@ class StoreNode final : private CoordinatorEnvironment,
   }
   bool reachable(NodeId node) const override;
   bool is_connected(NodeId node) const override;
+  bool has_progressed(NodeId node, MonotonicTime since) const override {
+    return peers_.has_progressed(node, since);
+  }
   bool has_vote(RangeToken range) const override {
     return replica_.memory_of(range) == RangeMemory::whole;
   }

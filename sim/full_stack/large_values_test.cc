@@ -7,8 +7,6 @@
 namespace grey::sim::full_stack {
 namespace {
 
-constexpr std::size_t megabyte = 1'000'000;
-
 class LargeValues : public WithClients {
  protected:
   void SetUp() override {

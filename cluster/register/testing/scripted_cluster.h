@@ -70,6 +70,8 @@ class ScriptedCluster {
   }
   Coordinator& coordinator(NodeId self) { return *nodes_.at(self).coordinator; }
   void set_reachable(NodeId node, bool reachable) { unreachable_[node] = !reachable; }
+  /// The node answers something else just now.
+  void note_progress(NodeId node) { progress_[node] = now_; }
 
   static OperationRequest request(OperationKind kind, std::uint64_t id, ByteView value = {}) {
     OperationRequest r;
@@ -238,6 +240,9 @@ class ScriptedCluster {
     void finish(OperationHandle handle, OperationResult&& result) override {
       EXPECT_TRUE(cluster_.results_.emplace(handle, std::move(result)).second);
     }
+    bool has_progressed(NodeId node, MonotonicTime since) const override {
+      return cluster_.progress_.contains(node) && cluster_.progress_.at(node) > since;
+    }
     bool reachable(NodeId node) const override {
       const auto found = cluster_.unreachable_.find(node);
       return found == cluster_.unreachable_.end() || !found->second;
@@ -265,6 +270,7 @@ class ScriptedCluster {
   OperationHandle handles_ = 0;
   std::map<NodeId, Node> nodes_;
   std::map<NodeId, bool> unreachable_;
+  std::map<NodeId, MonotonicTime> progress_;
   std::map<NodeId, Replica> replicas_;
   std::map<OperationHandle, NodeId> owner_;
   std::map<OperationHandle, OperationResult> results_;

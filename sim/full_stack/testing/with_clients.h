@@ -15,6 +15,8 @@ using client::OperationTable;
 using client::OperationType;
 using Ends = std::map<std::string_view, int>;  // by the names of their codes
 
+inline constexpr std::size_t megabyte = 1'000'000;
+
 class WithClients : public ::testing::Test {
  protected:
   static constexpr transport::sim::HostId first_client_host = 100;
@@ -39,8 +41,8 @@ class WithClients : public ::testing::Test {
     const SharedBytes value(Bytes(bytes, 'v'));
     for (int i = 0; i < count; ++i) start(table, OperationType::put, last_id + 1, value, timeout);
   }
-  void get(OperationTable& table, int count, std::uint64_t key) {
-    for (int i = 0; i < count; ++i) start(table, OperationType::get, key, {}, 10s);
+  void get(OperationTable& table, int count, std::uint64_t key, Duration timeout = 10s) {
+    for (int i = 0; i < count; ++i) start(table, OperationType::get, key, {}, timeout);
   }
   Ends ends() {
     EXPECT_TRUE(w.world.run_until([this] { return open == 0; }, 60s));

@@ -1,0 +1,84 @@
+// Links that carry less than the limits of time and of bytes would have it (ADR 0044).
+#include <gtest/gtest.h>
+
+#include "sim/full_stack/testing/with_clients.h"
+
+namespace grey::sim::full_stack {
+namespace {
+
+using transport::sim::HostId;
+
+class SlowLinks : public WithClients {
+ protected:
+  void SetUp() override { ASSERT_TRUE(w.start()); }
+
+  /// Between it and each node, both ways.
+  void slow_down(HostId host, std::uint64_t bytes_per_s) {
+    for (const HostId node : {1, 2, 3}) {
+      w.world.set_link_options(host, node, {.bandwidth_bytes_per_s = bytes_per_s});
+      w.world.set_link_options(node, host, {.bandwidth_bytes_per_s = bytes_per_s});
+    }
+  }
+  /// The first client, which has put key 1.
+  OperationTable& client_with_value(std::size_t bytes) {
+    OperationTable& table = connect();
+    put(table, 1, bytes);
+    EXPECT_EQ(ends(), (Ends{{"ok", 1}}));
+    return table;
+  }
+};
+
+TEST_F(SlowLinks, AValueThatTravelsForSecondsIsRead) {
+  OperationTable& table = client_with_value(megabyte);
+  slow_down(first_client_host, 250'000);
+  get(table, 1, 1);
+  EXPECT_EQ(ends(), (Ends{{"ok", 1}}));
+  EXPECT_EQ(admitted(), 3u) << "the put, a get that finds it large, and one that gets it";
+}
+
+TEST_F(SlowLinks, AndWritten) {
+  slow_down(first_client_host, 250'000);
+  put(connect(), 1, megabyte);
+  EXPECT_EQ(ends(), (Ends{{"ok", 1}}));
+  EXPECT_EQ(admitted(), 1u);
+}
+
+TEST_F(SlowLinks, GetsThatWaitBehindTheAnswersOfOthersAreAskedOnce) {
+  OperationTable& table = client_with_value(50'000);
+  slow_down(first_client_host, 400'000);
+  get(table, 40, 1);
+  EXPECT_EQ(ends(), (Ends{{"ok", 40}}));
+  EXPECT_EQ(admitted(), 41u);
+}
+
+TEST_F(SlowLinks, OfMoreWritesThanAClientsLinkCarriesNoneEndsInDoubt) {
+  slow_down(first_client_host, 500'000);
+  put(connect(), 400, 100'000);
+  Ends all = ends();
+  EXPECT_GE(all["ok"], 110) << "what it carries in three quarters of their time";
+  EXPECT_EQ(all["ok"] + all["overloaded"], 400);
+}
+
+TEST_F(SlowLinks, BetweenNodesEachWriteStillTakesOneRound) {
+  for (const HostId node : {1, 2, 3}) slow_down(node, 2 * megabyte);
+  OperationTable& table = connect();
+  for (const std::size_t bytes : {megabyte / 10, megabyte}) {
+    const std::uint64_t before = one_round_writes();
+    put(table, 120, bytes, 60s);
+    EXPECT_EQ(ends(), (Ends{{"ok", 120}})) << bytes;
+    EXPECT_EQ(one_round_writes() - before, 120u) << bytes;
+  }
+}
+
+TEST_F(SlowLinks, AnAnswerThatOnlyTricklesLeavesTimeToAskAnotherNode) {
+  OperationTable& table = client_with_value(megabyte);
+  for (const HostId node : {1, 2, 3}) {  // one of them is asked first
+    w.world.set_link_options(node, first_client_host, {.bandwidth_bytes_per_s = 50'000});
+    get(table, 1, 1);
+    EXPECT_EQ(ends(), (Ends{{"ok", 1}})) << node;
+    w.world.set_link_options(node, first_client_host, {});
+  }
+}
+
+}  // namespace
+}  // namespace grey::sim::full_stack
