@@ -4,18 +4,16 @@
     bench/large_values.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
 Builds take turns, each time with a new cluster (`greyctl dev`). Prints a table in Markdown."""
-import argparse
 import collections
 import json
 import pathlib
-import statistics
 import subprocess
 import sys
 import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import BENCH_RAN, PATIENCE_S, cluster  # noqa: E402
+from dev_cluster import BENCH_RAN, PATIENCE_S, builds_and_rounds, cells, cluster, total  # noqa: E402
 
 # Without `keys` nearly all are new ones.
 Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])
@@ -45,27 +43,12 @@ def measure(greyctl, load):
             total(report["errors"] for report in reports))
 
 
-def total(errors):
-    return sum(map(collections.Counter, errors), collections.Counter())
-
-
-def cells(turns):
-    rates, errors = zip(*turns)
-    failed = ", ".join(f"{count:,} {name}" for name, count in total(errors).most_common())
-    return f"{statistics.median(rates):.1f} ({min(rates):.1f} to {max(rates):.1f}) | {failed or 0}"
-
-
 def main():
-    parser = argparse.ArgumentParser(description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("greyctl", nargs="+")
-    parser.add_argument("--rounds", type=int, default=3)
-    arguments = parser.parse_args()
-    builds = arguments.greyctl
+    builds, round_count = builds_and_rounds(__doc__)
     print("| load | clients x under way |" + " a second | failed |" * len(builds))
     print("|---|---|" + "---:|---:|" * len(builds))
     for load in LOADS:
-        rounds = [[measure(build, load) for build in builds] for _ in range(arguments.rounds)]
+        rounds = [[measure(build, load) for build in builds] for _ in range(round_count)]
         print(f"| {load.name} of {load.value_bytes / 1e6:g} MB | "
               f"{load.clients} x {load.outstanding} |",
               " | ".join(cells(turns) for turns in zip(*rounds)), "|", flush=True)

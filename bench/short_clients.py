@@ -4,7 +4,6 @@
     bench/short_clients.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
 Builds take turns, each time with a new cluster (`greyctl dev`). Prints sums, in Markdown."""
-import argparse
 import concurrent.futures
 import json
 import pathlib
@@ -14,7 +13,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import PATIENCE_S, cluster  # noqa: E402
+from dev_cluster import PATIENCE_S, builds_and_rounds, cluster  # noqa: E402
 
 PUTS = 300
 
@@ -34,17 +33,12 @@ def measure(greyctl, keys):
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("greyctl", nargs="+")
-    parser.add_argument("--rounds", type=int, default=3)
-    arguments = parser.parse_args()
-    builds = arguments.greyctl
+    builds, round_count = builds_and_rounds(__doc__)
     print("| keys |" + " puts | PREPAREs | failed or in doubt |" * len(builds))
     print("|---:|" + "---:|---:|---:|" * len(builds))
     for keys in (PUTS, 1):
         rounds = [[count for build in builds for count in measure(build, keys)]
-                  for _ in range(arguments.rounds)]
+                  for _ in range(round_count)]
         print(f"| {keys} |", " | ".join(str(sum(column)) for column in zip(*rounds)), "|", flush=True)
 
 

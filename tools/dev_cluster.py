@@ -1,6 +1,9 @@
 """A cluster of `greyctl dev`, for scripts that put a load on one."""
+import argparse
+import collections
 import contextlib
 import json
+import statistics
 import subprocess
 import sys
 
@@ -9,11 +12,35 @@ BENCH_RAN = (0, 8, 9)
 PATIENCE_S = 120
 
 
+def builds_and_rounds(description):
+    """The command line of a script that compares builds."""
+    parser = argparse.ArgumentParser(description=description,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("greyctl", nargs="+", help="of each build; its greyd is found from there")
+    parser.add_argument("--rounds", type=int, default=3, help="turns of each build (3)")
+    arguments = parser.parse_args()
+    return arguments.greyctl, arguments.rounds
+
+
+def total(errors):
+    """Of several reports' counts of errors."""
+    return sum(map(collections.Counter, errors), collections.Counter())
+
+
+def cells(turns):
+    """Two cells of Markdown for the (figure, errors) of a build's turns."""
+    rates, errors = zip(*turns)
+    failed = ", ".join(f"{count:,} {name}" for name, count in total(errors).most_common())
+    return f"{statistics.median(rates):.1f} ({min(rates):.1f} to {max(rates):.1f}) | {failed or 0}"
+
+
 @contextlib.contextmanager
-def cluster(greyctl, directory, flags):
-    """Runs one; gives greyctl's flags that reach it. Its nodes have to end in order."""
+def cluster(greyctl, directory, flags, within=()):
+    """Runs one; gives greyctl's flags that reach it. Its nodes have to end in order.
+
+    `within`: a command that it is given to, such as nsenter."""
     command = [greyctl, "dev", "-o", "ndjson", "--data-dir", directory, "--first-port", "0", *flags]
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+    with subprocess.Popen([*within, *command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE, text=True) as running:
         try:
             announced = running.stdout.readline()

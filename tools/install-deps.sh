@@ -9,8 +9,8 @@
 # Groups: build (compilers and libraries), test (model checker, browser, promtool,
 # systemd-analyze and valgrind for what is checked by them), docs (the reference of the client library), lint
 # (formatter and static checks), fuzz (clang with libFuzzer and sanitizers), compare (the peers of
-# `make compare`, whose services are switched off again: the comparison starts its own; and perf for
-# its profiles), all.
+# `make compare`, whose services are switched off again: the comparison starts its own; perf for
+# its profiles; tc for bench/slow_links.py), all.
 set -euo pipefail
 
 declare -A groups=(
@@ -24,7 +24,7 @@ declare -A groups=(
   [lint]="clang-19 clang-format-19 clang-tidy-22"
   [fuzz]="clang-19 libclang-rt-19-dev llvm-19"
   [compare]="etcd-server redis-server libgrpc++-dev libprotobuf-dev protobuf-compiler-grpc
-    linux-perf procps"
+    linux-perf procps iproute2"
 )
 order=(build test docs lint fuzz compare)
 # Packages that start a service when they are installed, and its name.

@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+"""Three nodes and a client with a slow link in their way: how much of it is used, and what fails.
+
+    bench/slow_links.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
+
+The link is the client's, or one that all traffic between nodes shares. It is real TCP through
+tc-tbf(8), in network namespaces of this script's own; that takes root and the package iproute2.
+Builds take turns, each time with a new cluster (`greyctl dev`). Prints a table in Markdown."""
+import collections
+import contextlib
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
+from dev_cluster import BENCH_RAN, PATIENCE_S, builds_and_rounds, cells, cluster  # noqa: E402
+
+Load = collections.namedtuple("Load", "link megabits name value_bytes outstanding")
+LOADS = [Load("client", 100, "get", 16_000_000, 1), Load("client", 100, "get", 100_000, 200),
+         Load("client", 100, "put", 1_000_000, 32),
+         Load("client", 10, "get", 1_000_000, 4), Load("client", 10, "get", 100_000, 32),
+         Load("client", 10, "put", 1_000_000, 4), Load("client", 10, "put", 100_000, 64),
+         Load("nodes", 50, "put", 1_000_000, 16), Load("nodes", 50, "put", 100_000, 64)]
+
+
+class Host(contextlib.AbstractContextManager):
+    """A network namespace. It lasts as long as a process that waits for this one's end."""
+
+    def __init__(self):
+        self.holder = subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; exec cat"],
+                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        if not self.holder.stdout.readline():
+            sys.exit("slow_links: no network namespace could be made")
+        self.enter = ["nsenter", "--net", "--target", str(self.holder.pid)]
+
+    def __exit__(self, *_):
+        self.holder.communicate()
+
+    def run(self, script):
+        subprocess.run([*self.enter, "sh", "-ec", script], check=True)
+
+    def slow_down(self, device, megabits):
+        self.run(f"tc qdisc add dev {device} root tbf rate {megabits}mbit burst 32k latency 50ms")
+
+
+def join(nodes, client):
+    """So that the client's 127.0.0.1 is that of the nodes, beyond the device `wire`."""
+    nodes.run("ip link set lo up mtu 1500;"
+              f"ip link add name wire type veth peer name wire netns {client.holder.pid}")
+    for number, host in enumerate((nodes, client), 1):
+        host.run(f"ip address add 10.0.0.{number}/24 dev wire; ip link set wire up;"
+                 "echo 1 >/proc/sys/net/ipv4/conf/wire/route_localnet")
+    client.run("ip route add default via 10.0.0.1")
+
+
+def measure(greyctl, load):
+    """Per cent of the link that carried values of operations that succeeded; the others' errors."""
+    with (Host() as nodes, Host() as client, tempfile.TemporaryDirectory() as directory,
+          contextlib.ExitStack() as running):
+        join(nodes, client)
+        reach = running.enter_context(cluster(greyctl, directory, [], within=nodes.enter))
+        bench = [*client.enter, greyctl, *reach, "-o", "json", "bench", "--workload", load.name,
+                 "--value-bytes", str(load.value_bytes), "--warm-up", "0"]
+        if load.name == "get":
+            bench += ["--keys", str(load.outstanding)]
+            subprocess.run([*bench, "--outstanding", "1", "--duration", "100ms"], check=True,
+                           stdout=subprocess.DEVNULL, timeout=PATIENCE_S)
+        if load.link == "nodes":
+            # Nodes of `greyctl dev` talk through its relay: each byte passes twice.
+            nodes.slow_down("lo", 2 * load.megabits)
+        else:
+            for host in (nodes, client):
+                host.slow_down("wire", load.megabits)
+        ran = subprocess.run([*bench, "--skip-load", "--outstanding", str(load.outstanding),
+                              "--duration", "12s"], stdout=subprocess.PIPE, timeout=PATIENCE_S,
+                             check=False)
+    if ran.returncode not in BENCH_RAN:
+        sys.exit(f"slow_links: {greyctl} could not run {load}")
+    report = json.loads(ran.stdout)
+    copies = 2 if load.link == "nodes" else 1
+    megabits = report["operations_per_second"] * load.value_bytes * copies * 8 / 1e6
+    return 100 * megabits / load.megabits, report["errors"]
+
+
+def main():
+    builds, round_count = builds_and_rounds(__doc__)
+    if os.geteuid() != 0 or not shutil.which("tc"):
+        sys.exit("slow_links: run it as root, with the package iproute2 installed")
+    print("| link, Mbit/s | load | under way |" + " % of the link | failed |" * len(builds))
+    print("|---|---|---:|" + "---:|---:|" * len(builds))
+    for load in LOADS:
+        rounds = [[measure(build, load) for build in builds] for _ in range(round_count)]
+        print(f"| {load.link}, {load.megabits} | {load.name} of {load.value_bytes / 1e6:g} MB | "
+              f"{load.outstanding} |", " | ".join(cells(turns) for turns in zip(*rounds)), "|",
+              flush=True)
+
+
+if __name__ == "__main__":
+    main()
