@@ -16,6 +16,8 @@ using protocol::Lane;
 // control lane notices a peer that is gone. This is for a connection that a router has forgotten.
 constexpr Duration working_lane_ping_interval = std::chrono::seconds(1);
 constexpr Duration working_lane_liveness_timeout = std::chrono::seconds(15);
+// Not longer: a peer whose disk hangs answers some messages, and would hold up all repairs.
+constexpr Duration repair_timeout_with_progress = std::chrono::minutes(2);
 
 }  // namespace
 
@@ -147,7 +149,10 @@ void PeerLinks::send(NodeId to, const RequestId& id, const ReplicaRequest& reque
   options.bypass_breaker = is_needed(to, request.range);
   // A fence holds up writes; everything else of repair can wait.
   const bool is_repair = id.for_repair && !id.for_range;
-  if (is_repair) *repair_bytes_ += body.size();
+  if (is_repair) {
+    *repair_bytes_ += body.size();
+    options.deadline_with_progress = transport_.now() + repair_timeout_with_progress;
+  }
   const bool bulk = is_repair || body.value.size() >= options_.bulk_value_bytes_min;
   destination.channel(bulk ? Lane::bulk : Lane::data).call(options, body, *this, slot);
 }

@@ -52,17 +52,22 @@ void Repairer::tick(MonotonicTime now) {
   for (const auto& [id, running] : running_) {
     if (running.due <= now) late.push_back(id);
   }
-  for (const std::uint64_t id : late) {
-    for (std::size_t i = 0; i < ReplicaSet::capacity; ++i) {
-      const auto found = running_.find(id);
-      if (found == running_.end() || found->second.due > now) break;
-      Running& running = found->second;
-      if ((running.repair.awaited() >> i & 1) == 0) continue;
-      execute(id, running, running.repair.on_silence(i), now);
-    }
-  }
+  for (const std::uint64_t id : late) on_late(id, now);
   start_some(now);
   for (const auto& [id, running] : running_) wake_at(running.due);
+}
+
+// Values that share a slow link are all late together. Given up and sent again, none of them would
+// ever arrive (ADR 0044).
+void Repairer::on_late(std::uint64_t id, MonotonicTime now) {
+  Running& running = running_.at(id);
+  const ReplicaSet& replicas = running.placement.replicas;
+  running.due = now + options_.step_timeout;
+  for (std::size_t i = 0; i < replicas.count; ++i) {
+    if (environment_.has_progressed(replicas.nodes[i], now - options_.step_timeout)) continue;
+    const RepairStep step = running.repair.on_silence(i);
+    if (step.kind != RepairStep::Kind::wait) return execute(id, running, step, now);
+  }
 }
 
 void Repairer::spend(std::uint64_t bytes, MonotonicTime now) {

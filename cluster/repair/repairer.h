@@ -27,6 +27,8 @@ class RepairEnvironment {
   /// Runs a GET of the key, so that whatever is pending is finished; on_settled() tells the end.
   virtual void settle(std::uint64_t repair, const KeyName& key) = 0;
   virtual bool reachable(NodeId node) const = 0;
+  /// As for a coordinator.
+  virtual bool has_progressed(NodeId, MonotonicTime) const { return false; }
 };
 
 struct RepairOptions {
@@ -39,6 +41,7 @@ struct RepairOptions {
   std::uint64_t bytes_per_s_max = 64u << 20;
   /// How long a hint waits at least: most of what looks missed is only on its way.
   Duration hint_delay = std::chrono::milliseconds(200);
+  /// For a replica's answer, and again as long as that replica makes progress.
   Duration step_timeout = std::chrono::seconds(2);
   [[no_unique_address]] PlantedBugs bugs;
 };
@@ -86,6 +89,7 @@ class Repairer {
     MonotonicTime not_before{};
   };
 
+  void on_late(std::uint64_t id, MonotonicTime now);
   void start_some(MonotonicTime now);
   void remember(Hints& hints, const KeyName& key, int tries);
   void begin(const LaggingKey& lagging, NodeId for_node, MonotonicTime now);

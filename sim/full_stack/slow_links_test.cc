@@ -70,6 +70,22 @@ TEST_F(SlowLinks, BetweenNodesEachWriteStillTakesOneRound) {
   }
 }
 
+TEST_F(SlowLinks, ANodeThatHasMissedLargeValuesGetsThem) {
+  w.process(3).kill();
+  put(connect(), 40, megabyte);
+  ASSERT_EQ(ends(), (Ends{{"ok", 40}}));
+  slow_down(3, megabyte);
+  w.process(3).boot();
+  w.world.run_for(60s);
+  std::uint64_t healed = 0, bytes = 0;
+  for (const auto& process : w.processes) {
+    healed += process->node().store().repairer().counters().keys_healed;
+    bytes += process->node().store().repairer().counters().bytes_taught;
+  }
+  EXPECT_GE(healed, 40u);
+  EXPECT_LE(bytes, 2 * 40 * megabyte) << "each of the two others may send it";
+}
+
 TEST_F(SlowLinks, AnAnswerThatOnlyTricklesLeavesTimeToAskAnotherNode) {
   OperationTable& table = client_with_value(megabyte);
   for (const HostId node : {1, 2, 3}) {  // one of them is asked first
