@@ -1,6 +1,6 @@
 // Every row of the catalogue of metrics is seen moving, or has the constant value that it should
-// have. Each scenario drives three simulated nodes, and looks at all of their metrics after every
-// event: what changed has moved.
+// have. Each scenario drives three simulated nodes, and looks at all of their metrics again and
+// again: what changed has moved.
 //
 // A new row fails this test until a scenario moves it: add to one of those below, or add one. What
 // no simulated node can move goes into testing/metric_exercises.h and tests/cluster.
@@ -113,7 +113,7 @@ void clients_at_work(Watcher& watcher) {
   w.get(*client, "key1", nullptr);
   w.get(*client, "nothing", nullptr);
   w.call(*client, protocol::method::put, "\xc0", {}, nullptr);  // nil
-  watcher.run(w, 1s);
+  watcher.pass(w, 1s);
 }
 
 // A node with several shards: most requests reach one that they are not for.
@@ -172,7 +172,7 @@ void clients_are_particular(Watcher& watcher) {
     ask_put(w, *client, {key(i), async});
     ask_put(w, *client, {"brief" + key(i), {.ttl_ms = 100}});
   }
-  watcher.run(w, 1s);
+  watcher.pass(w, 1s);
   for (int i = 0; i < 20; ++i) {
     w.get(*client, "brief" + key(i), nullptr);
     Bytes head;
@@ -247,20 +247,20 @@ void nodes_come_and_go(Watcher& watcher) {
   const auto write = [&](NodeId through, transport::sim::HostId host) {
     const auto client = w.client_of(through, host);
     for (int i = 0; i < 20; ++i) w.put(*client, "key" + std::to_string(i), nullptr);
-    watcher.run(w, 1s);
+    watcher.pass(w, 1s);
   };
   write(1, 50);
   w.process(1).kill();
-  watcher.run(w, 2s);
+  watcher.pass(w, 2s);
   write(2, 51);
   w.process(1).boot();
-  watcher.run(w, 2s);
+  watcher.pass(w, 2s);
   write(3, 52);
   write(1, 53);
   bool ended = false;
   w.process(1).terminate(10s, [&] { ended = true; });
   watcher.look(w);
-  watcher.run(w, 2s);
+  watcher.pass(w, 2s);
   EXPECT_TRUE(ended);
 }
 
@@ -277,7 +277,7 @@ void an_outcome_stays_unknown(Watcher& watcher) {
   watcher.run(w, 100ms);
   w.world.partition({1, 50}, {2, 3});
   put_all();
-  watcher.run(w, 4s);
+  watcher.pass(w, 4s);
 }
 
 // More clients than are allowed.
@@ -289,7 +289,7 @@ void too_many_clients(Watcher& watcher) {
   boot_all(w, watcher);
   const auto first = w.connect(50, 1, w.client_session());
   const auto second = w.connect(51, 1, w.client_session());
-  watcher.run(w, 1s);
+  watcher.pass(w, 1s);
 }
 
 // What a node has missed, and nobody remembers.
@@ -299,10 +299,10 @@ void replicas_differ(Watcher& watcher) {
   w.process(3).kill();
   const auto client = w.client_of(1);
   for (int i = 0; i < 20; ++i) w.put(*client, "key" + std::to_string(i), nullptr);
-  watcher.run(w, 1s);
+  watcher.pass(w, 1s);
   for (const NodeId id : {1, 2}) w.process(id).kill();
   for (const NodeId id : {1, 2, 3}) w.process(id).boot();
-  watcher.run(w, 5s);
+  watcher.pass(w, 5s);
 }
 
 // Keys are removed, while a node is away and after that.
@@ -352,10 +352,10 @@ void disks_fail(Watcher& watcher) {
   w.process(2).kill();
   w.process(2).disk().options().bit_rot_chance = 0;
   w.process(2).boot();
-  watcher.run(w, 1s);
+  watcher.pass(w, 1s);
   w.process(2).disk().options().bit_rot_chance = 1;
   w.get(*client, "key", nullptr);
-  watcher.run(w, 1s);
+  watcher.pass(w, 1s);
   w.process(3).disk().options().commit_full_chance = 1;
   w.put(*client, "key", nullptr);
   watcher.run(w, 1s);
@@ -385,7 +385,7 @@ void a_majority_is_slow(Watcher& watcher) {
   }
   const auto client = w.client_of(1);
   w.put(*client, "key", nullptr);
-  watcher.run(w, 6s);
+  watcher.pass(w, 6s);
 }
 
 void a_key_is_hot(Watcher& watcher) {
@@ -406,14 +406,15 @@ void make_small(NodeWorld& w) {
   w.processes[0] = std::make_unique<NodeProcess>(w.world, small, w.random.fork());
 }
 
-// More than the queues to the peers hold, over a network too slow for it.
+// More than the queue to a peer holds, over a link too slow for it. Only one is: writes go at the
+// pace of the majority.
 void the_queues_are_full(Watcher& watcher) {
   NodeWorld w(7);
   make_small(w);
   boot_all(w, watcher);
   transport::sim::NetworkOptions narrow;
   narrow.bandwidth_bytes_per_s = 1'000'000;
-  for (const NodeId to : {2, 3}) w.world.set_link_options(1, to, narrow);
+  w.world.set_link_options(1, 3, narrow);
   const auto client = w.client_of(1);
   const SharedBytes value(Bytes(1'000'000, 'v'));
   for (int i = 0; i < 60 && !(watcher.has_moved("grey_peer_messages_not_sent_total") &&
@@ -444,7 +445,7 @@ void more_than_fits(Watcher& watcher) {
     for (int i = 0; i < 100; ++i) w.put(*leaving, "left" + std::to_string(i), nullptr, 10s);
     watcher.run(w, stay);
     leaving.reset();
-    watcher.run(w, 2s);
+    watcher.pass(w, 2s);
   }
   for (int i = 0; i < 100; ++i) {
     w.process(2).node().peers().call(1, protocol::Lane::bulk,
