@@ -55,8 +55,6 @@ class KeyRepair {
   /// The GET is over.
   RepairStep on_settled(bool ok);
 
-  /// Replicas that owe an answer to the current step.
-  std::uint16_t awaited() const noexcept { return awaited_; }
   /// Records that replicas have learnt.
   std::uint32_t taught() const noexcept { return taught_; }
 
