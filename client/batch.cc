@@ -1,5 +1,8 @@
-// Batches: operations of the table, so many at a time.
+// Batches: operations of the table, so many at a time, and those of one key in their order.
 #include <algorithm>
+#include <deque>
+#include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -61,8 +64,18 @@ class Batch final : public Composite, public std::enable_shared_from_this<Batch>
         deadline_(impl.deadline_of({.timeout = options.timeout})),
         at_once_max_(std::max<std::size_t>(impl.operations_max() / 2, 1)),
         completion_(std::move(completion)),
-        ids_(operations_.size()) {
+        ids_(operations_.size()),
+        successors_(operations_.size()) {
     result_.outcomes.resize(operations_.size());
+    std::unordered_map<std::string_view, std::size_t> last_of_key;
+    for (std::size_t i = 0; i < operations_.size(); ++i) {
+      const auto [last, is_first] = last_of_key.try_emplace(operations_[i].key(), i);
+      if (is_first) {
+        ready_.push_back(i);
+      } else {
+        successors_[std::exchange(last->second, i)] = i;
+      }
+    }
   }
 
   /// Starts as many as there is room for.
@@ -70,17 +83,17 @@ class Batch final : public Composite, public std::enable_shared_from_this<Batch>
     if (going_on_) return;  // an operation ended at once
     const auto keep = shared_from_this();
     going_on_ = true;
-    while (next_ < operations_.size() && !cancelled_ && under_way_ < at_once_max_) {
-      const std::size_t bytes = bytes_of(operations_[next_]);
+    while (!ready_.empty() && !cancelled_ && under_way_ < at_once_max_) {
+      const std::size_t bytes = bytes_of(operations_[ready_.front()]);
       if (!impl_.admission().has_room(bytes)) break;
       auto ticket = impl_.admission().enter(bytes);
       if (!ticket) break;
-      start(next_++, std::move(*ticket));
+      start(take_ready(), std::move(*ticket));
     }
     going_on_ = false;
     if (cancelled_) refuse_the_rest(ErrorCode::cancelled);
     if (impl_.now() >= deadline_) refuse_the_rest(ErrorCode::deadline_exceeded);
-    if (next_ == operations_.size() && under_way_ == 0) return end();
+    if (ready_.empty() && under_way_ == 0) return end();
     if (under_way_ == 0) {
       impl_.schedule_after(no_room_delay, [weak = weak_from_this()] {
         if (const auto batch = weak.lock()) batch->go_on();
@@ -89,13 +102,22 @@ class Batch final : public Composite, public std::enable_shared_from_this<Batch>
   }
   void cancel() override {
     cancelled_ = true;
-    for (std::size_t i = 0; i < next_; ++i) {
-      if (ids_[i] != 0) impl_.cancel(ids_[i]);
+    for (const std::uint64_t id : ids_) {
+      if (id != 0) impl_.cancel(id);
     }
     go_on();
   }
 
  private:
+  std::size_t take_ready() {
+    const std::size_t index = ready_.front();
+    ready_.pop_front();
+    return index;
+  }
+  // Before the others: a key with many operations takes longest.
+  void release_successor(std::size_t index) {
+    if (successors_[index] != 0) ready_.push_front(successors_[index]);
+  }
   void start(std::size_t index, client::Admission::Ticket ticket) {
     Operation& operation = operations_[index];
     const Operation::Kind kind = operation.kind();
@@ -116,11 +138,14 @@ class Batch final : public Composite, public std::enable_shared_from_this<Batch>
     result_.outcomes[index] = std::move(outcome);
     ids_[index] = 0;
     --under_way_;
+    release_successor(index);
     go_on();
   }
   void refuse_the_rest(ErrorCode why) {
-    for (; next_ < operations_.size(); ++next_) {
-      result_.outcomes[next_].error = to_error_code(why);
+    while (!ready_.empty()) {
+      const std::size_t index = take_ready();
+      result_.outcomes[index].error = to_error_code(why);
+      release_successor(index);
     }
   }
   void end() {
@@ -136,8 +161,9 @@ class Batch final : public Composite, public std::enable_shared_from_this<Batch>
   const MonotonicTime deadline_;
   const std::size_t at_once_max_;  // leaves room for what else the program does
   CompletionPtr<BatchResult> completion_;
-  std::vector<std::uint64_t> ids_;  // of those under way; else 0
-  std::size_t next_ = 0;
+  std::vector<std::uint64_t> ids_;       // of those under way; else 0
+  std::vector<std::size_t> successors_;  // the next operation of the same key; 0: none
+  std::deque<std::size_t> ready_;        // not begun, and all before them of their key have ended
   std::size_t under_way_ = 0;
   bool going_on_ = false;
   bool cancelled_ = false;

@@ -208,6 +208,37 @@ TEST_F(ListAndBatch, EachOperationHasItsOwnOutcome) {
   EXPECT_FALSE(ec);
 }
 
+TEST_F(ListAndBatch, OperationsOfOneKeyKeepTheirOrderThoughOneIsRetriedAndOneFails) {
+  SyncClient client(options());
+  fill(client, 1);
+  {
+    const std::lock_guard lock(cluster.store.mutex);
+    cluster.store.overloaded_left = 1;
+  }
+  error_code ec;
+  const BatchResult result =
+      client.batch({Operation::put("a", "first"), Operation::get("a"),
+                    Operation::cas("a", Expect::absent(), "no"), Operation::put("a", "last")},
+                   ec);
+  ASSERT_EQ(result.outcomes.size(), 4u);
+  EXPECT_EQ(result.outcomes[1].value, "first");
+  EXPECT_EQ(result.outcomes[2].error, errc::precondition_failed);
+  EXPECT_EQ(client.batch({Operation::get("a")}, ec).outcomes.at(0).value, "last");
+}
+
+TEST_F(ListAndBatch, AnOperationThatWaitsForItsKeyHoldsUpNoOtherAndIsNotInDoubt) {
+  SyncClient client(options());
+  fill(client, 1);
+  for (const NodeId node : {1, 2, 3}) cluster.set_behaviour(node, Behaviour::silent);
+  error_code ec;
+  const BatchResult result = client.batch({Operation::remove("a"), Operation::remove("a"),
+                                           Operation::remove("a"), Operation::remove("b")},
+                                          ec, {.timeout = 500ms});
+  ASSERT_EQ(result.outcomes.size(), 4u);
+  for (const std::size_t i : {0, 3}) EXPECT_EQ(result.outcomes[i].error, errc::outcome_unknown);
+  for (const std::size_t i : {1, 2}) EXPECT_EQ(result.outcomes[i].error, errc::deadline_exceeded);
+}
+
 // More than may be under way: they take turns instead of failing, and leave room for others.
 TEST_F(ListAndBatch, ABatchOfAnySizeFitsIntoASmallTable) {
   Options narrow = options();
@@ -258,7 +289,7 @@ TEST_F(ListAndBatch, ABatchCanBeCancelled) {
   Client client(io, narrow);
   for (const NodeId node : {1, 2, 3}) cluster.set_behaviour(node, Behaviour::silent);
   std::vector<Operation> operations;
-  for (int i = 0; i < 10; ++i) operations.push_back(Operation::get(key_of(i)));
+  for (int i = 0; i < 10; ++i) operations.push_back(Operation::get(key_of(i / 3)));
   asio::cancellation_signal signal;
   std::optional<error_code> outcome;
   BatchResult result;

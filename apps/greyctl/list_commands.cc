@@ -212,8 +212,9 @@ meanwhile may be in it or not. Keys may hold any bytes: in a pipe they are writt
        or expect_value, or expect_version; without a value the key is removed
 key_base64, value_base64 and expect_value_base64 are for bytes that are no text.
 For each line an object comes out (-o ndjson, the default), in order: line, key, outcome ("ok" or an
-error's name), and what there is of value, version, token, detail. The operations run side by side, 1000 at a time; a batch
-is not atomic. The exit status is that of the first that failed, 8 if any outcome is unknown. A line
+error's name), and what there is of value, version, token, detail. The operations run side by side,
+1000 at a time, and those of one key one after the other, in their order; a batch is not atomic.
+The exit status is that of the first that failed, 8 if any outcome is unknown. A line
 that is wrong ends the command; the lines before it have been done.)");
   batch->callback([&chosen, batching] {
     chosen = [batching](const Context& context) { return run_batch(context, *batching); };

@@ -1,5 +1,7 @@
 // Many operations in one call, each with an outcome of its own. A convenience: a batch is not
-// atomic, its operations run side by side in any order, and some may succeed while others fail.
+// atomic, and some of its operations may succeed while others fail. Those of different keys run
+// side by side in any order. Those of one key run in the order given, each when the one before has
+// ended, however that did (a write whose outcome is unknown may yet take effect later).
 #pragma once
 #include <boost/system/error_code.hpp>
 #include <chrono>
