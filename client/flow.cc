@@ -192,7 +192,7 @@ Action Flow::pause(MonotonicTime now) {
 }
 
 void Flow::note_refusal(const FlowReply& reply) {
-  refusal_ = {last_error_, std::chrono::milliseconds(reply.retry_after_ms)};
+  refusal_ = {last_error_, std::chrono::milliseconds(reply.retry_after_ms), reply.has_yielded};
 }
 
 Action Flow::retry(MonotonicTime now) {
@@ -203,7 +203,9 @@ Action Flow::retry(MonotonicTime now) {
   };
   const std::optional<Duration> delay = backoff_.next(guide_.random());
   if (!delay) return give_up("tried " + std::to_string(result_.attempts) + " times");
-  if (!guide_.may_retry(now)) return give_up("too many retries are under way to try again");
+  if (!guide_.may_retry(refusal.has_yielded, now)) {
+    return give_up("too many retries are under way to try again");
+  }
   return wait_until(now + std::max(refusal.retry_after, *delay));
 }
 

@@ -47,8 +47,8 @@ class Guide {
   virtual Error why_unreachable() = 0;
   virtual Random& random() = 0;
   /// Asked before nodes are asked again; false: the retries of all operations together are too
-  /// many.
-  virtual bool may_retry(MonotonicTime now) = 0;
+  /// many. `has_yielded` is that of the refusal.
+  virtual bool may_retry(bool has_yielded, MonotonicTime now) = 0;
 };
 
 /// Attempts that run out of their time again and again get twice as much each time.
@@ -122,6 +122,8 @@ struct FlowReply {
   std::string_view detail{};
   bool early = false;
   std::uint64_t expires_at_ms = 0;
+  /// For this refusal the client asks less of the node at a time: a retry adds nothing to its load.
+  bool has_yielded = false;
 };
 
 class Flow {
@@ -160,6 +162,7 @@ class Flow {
   struct Refusal {
     Error error;
     Duration retry_after{};  // as the node advises
+    bool has_yielded = false;
   };
 
   Action next(MonotonicTime now);

@@ -21,7 +21,7 @@ class FakeGuide final : public Guide {
   std::uint32_t reply_bytes_full() override { return 2u << 20; }
   Error why_unreachable() override { return unreachable; }
   Random& random() override { return random_; }
-  bool may_retry(MonotonicTime) override { return retries_left > 0 && retries_left-- > 0; }
+  bool may_retry(bool, MonotonicTime) override { return retries_left > 0 && retries_left-- > 0; }
 
   std::vector<NodeId> up{1, 2, 3};
   std::uint64_t round_high = 64;

@@ -129,23 +129,23 @@ void OperationTable::wake_for_room(flowcontrol::WorkWindow& window) {
   }
 }
 
-// Gets that left before it was known how large their values are may be refused for that alone. They
-// ask again as if they had not left, once: as retries they would be far beyond the budget.
 void OperationTable::pace_by(Running& running, const rpc::Reply& reply, MonotonicTime now,
                              FlowReply& read) {
   if (running.room.window == nullptr) return;
   Pacer& pacer = *running.pacer;
   const Duration took = now - running.asked_at;
-  if (running.flow.type() != OperationType::get)
-    return pacer.note_write(running.room, took, reply.ok());
-  if (!reply.answered) return;
-  if (reply.ok() || reply.code == ErrorCode::not_found) {
-    pacer.note_answer(reply.body.size(), took);
-  } else if (reply.code == ErrorCode::reply_too_large) {
+  if (reply.code == ErrorCode::overloaded && reply.answered) {
+    read.has_yielded = pacer.note_refusal(running.room, now);
+  }
+  // A condition that does not hold has been carried out as well as one that does.
+  const bool is_done = reply.ok() || reply.code == ErrorCode::not_found ||
+                       reply.code == ErrorCode::precondition_failed;
+  if (running.flow.type() != OperationType::get) {
+    pacer.note_write(running.room, took, is_done, now);
+  } else if (is_done) {
+    pacer.note_answer(reply.body.size(), took, now);
+  } else if (reply.code == ErrorCode::reply_too_large && reply.answered) {
     pacer.note_size(std::uint64_t{4} * running.asked.reply_bytes_max);  // a guess
-  } else if (reply.code == ErrorCode::overloaded && pacer.do_answers_crowd() &&
-             !std::exchange(running.was_crowded_out, true)) {
-    read.end = {ErrorCode::overloaded, false, false};
   }
 }
 
@@ -275,8 +275,8 @@ void OperationTable::note_node(NodeId node, const rpc::Reply& reply, MonotonicTi
   }
 }
 
-bool OperationTable::may_retry(MonotonicTime now) {
-  const bool may = retries_.try_retry(now);
+bool OperationTable::may_retry(bool has_yielded, MonotonicTime now) {
+  const bool may = has_yielded || retries_.try_retry(now);
   (may ? counters_.retries : counters_.retries_denied).add();
   return may;
 }

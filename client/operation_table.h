@@ -82,7 +82,6 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
     MonotonicTime asked_at{};
     transport::TimerId timer = 0;  // of a wait, or until the hedge
     bool waits_for_node = false;
-    bool was_crowded_out = false;
     Pacer* pacer = nullptr;  // of the node that is asked
     Pacer::Claim room;       // held while it asks, else waited for; no window: neither
   };
@@ -99,7 +98,7 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   std::uint32_t reply_bytes_full() override;
   Error why_unreachable() override { return links_.why_unreachable(); }
   Random& random() override { return random_; }
-  bool may_retry(MonotonicTime now) override;
+  bool may_retry(bool has_yielded, MonotonicTime now) override;
   // LinkEvents
   void on_topology() override;
   void on_node_news() override;

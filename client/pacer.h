@@ -1,7 +1,7 @@
 // How much a client asks of one node at a time. A program may have far more under way than a node
 // takes from one connection; the rest waits here, in order, before its attempt's time begins to run
-// (ADR 0042), and less goes over a slow link (ADR 0044). Gets, small writes and large writes do not
-// wait for one another.
+// (ADR 0042), and less goes over a slow link (ADR 0044) or to a node that refuses (ADR 0045). Gets,
+// small writes and large writes do not wait for one another.
 //
 // Pure. Not thread-safe.
 #pragma once
@@ -9,6 +9,7 @@
 #include <cstdint>
 
 #include "flowcontrol/delay_limit.h"
+#include "flowcontrol/refusal_limit.h"
 #include "flowcontrol/work_window.h"
 #include "protocol/session_config.h"
 
@@ -18,6 +19,8 @@ class Pacer {
  public:
   /// Of each kind: about what a node grants credit for, and a session has room for the answers of.
   static constexpr std::uint64_t calls_max = 1000;
+  /// Refusals leave so many small ones: one that hangs does not hold up the rest.
+  static constexpr std::uint64_t calls_min = 8;
   /// Of each kind: below what a session queues, and what a node with the default budget keeps of
   /// answers that are not read.
   static constexpr std::uint64_t bytes_max = 4u << 20;
@@ -30,47 +33,72 @@ class Pacer {
     std::uint64_t cost = 0;
   };
 
-  Claim claim_of_get() noexcept { return {&gets_, 1}; }
+  Claim claim_of_get() noexcept { return {&gets_.window, 1}; }
   Claim claim_of_write(std::uint64_t bytes) noexcept {
-    const std::uint64_t cost = std::max(bytes, bytes_max / calls_max);
-    return {&writes_of(cost), cost};
+    const bool is_large = bytes > protocol::LaneLimits().chunk_threshold_bytes;
+    return {&(is_large ? large_writes_ : small_writes_).window, std::max(bytes, write_cost_min)};
   }
 
   /// The attempt has ended, and still has its room.
-  void note_write(const Claim& claim, Duration took, bool is_done) noexcept {
-    writes_of(claim.cost).note_end(claim.cost, took, is_done);
-  }
-  /// Nobody knows how large a value is before it comes: the next are taken to be like the last few.
-  void note_size(std::uint64_t bytes) noexcept {
-    usual_answer_bytes_ = (7 * usual_answer_bytes_ + std::min(bytes, bytes_max)) / 8;
-    gets_.set_limit(are_answers_large()
-                        ? std::max<std::uint64_t>(1, answers_.bytes() / usual_answer_bytes_)
-                        : calls_max);
+  void note_write(const Claim& claim, Duration took, bool is_done, MonotonicTime now) noexcept {
+    kind_of(claim).note_end(claim.cost, claim.cost, took, is_done, now);
   }
   /// A get has its answer, and still its room.
-  void note_answer(std::uint64_t bytes, Duration took) noexcept {
-    answers_.note_end(bytes, took, gets_.is_full());
-    note_size(bytes);
+  void note_answer(std::uint64_t bytes, Duration took, MonotonicTime now) noexcept {
+    learn_size(bytes);
+    gets_.note_end(1, bytes, took, true, now);
   }
-  std::uint64_t usual_answer_bytes() const noexcept { return usual_answer_bytes_; }
-  /// More is wanted than there is room for the answers of, by what is known of them now.
-  bool do_answers_crowd() const noexcept {
-    return are_answers_large() && (gets_.is_full() || gets_.waiting() > 0);
+  /// Of a value that did not come.
+  void note_size(std::uint64_t bytes) noexcept {
+    learn_size(bytes);
+    gets_.fit_window();
   }
+  /// The node is overloaded; the attempt still has its room. True: no other will take that.
+  bool note_refusal(const Claim& claim, MonotonicTime now) noexcept {
+    Kind& kind = kind_of(claim);
+    const bool has_yielded = kind.refusals.note_refusal(kind.window.used() - claim.cost, now);
+    kind.fit_window();
+    return has_yielded;
+  }
+  std::uint64_t usual_answer_bytes() const noexcept { return gets_.unit_bytes; }
 
  private:
-  bool are_answers_large() const noexcept {
-    return usual_answer_bytes_ * calls_max > answers_.bytes();
+  static constexpr std::uint64_t write_cost_min = bytes_max / calls_max;
+
+  /// A window as wide as both limits allow.
+  struct Kind {
+    Kind(std::uint64_t cost_min, std::uint64_t limit)
+        : window(limit), refusals(calls_min * cost_min, limit) {
+      fit_window();
+    }
+    void note_end(std::uint64_t cost, std::uint64_t bytes, Duration took, bool is_done,
+                  MonotonicTime now) noexcept {
+      delays.note_end(bytes, took, is_done && (window.is_full() || window.waiting() > 0));
+      if (is_done) refusals.note_success(cost, now);
+      fit_window();
+    }
+    void fit_window() noexcept {
+      window.set_limit(std::clamp<std::uint64_t>(delays.bytes() / unit_bytes, 1, refusals.limit()));
+    }
+
+    flowcontrol::WorkWindow window;
+    flowcontrol::RefusalLimit refusals;
+    flowcontrol::DelayLimit delays{bytes_max, delay_target};
+    std::uint64_t unit_bytes = 1;  // what a cost of 1 stands for: a byte of a write, or an answer
+  };
+
+  Kind& kind_of(const Claim& claim) noexcept {
+    if (claim.window == &small_writes_.window) return small_writes_;
+    return claim.window == &gets_.window ? gets_ : large_writes_;
   }
-  flowcontrol::PacedWindow& writes_of(std::uint64_t cost) noexcept {
-    return cost > protocol::LaneLimits().chunk_threshold_bytes ? large_writes_ : small_writes_;
+  // Nobody knows how large a value is before it comes: the next are taken to be like the last few.
+  void learn_size(std::uint64_t bytes) noexcept {
+    gets_.unit_bytes = (7 * gets_.unit_bytes + std::clamp<std::uint64_t>(bytes, 1, bytes_max)) / 8;
   }
 
-  flowcontrol::WorkWindow gets_{calls_max};
-  flowcontrol::DelayLimit answers_{bytes_max, delay_target};
-  flowcontrol::PacedWindow small_writes_{bytes_max, delay_target};
-  flowcontrol::PacedWindow large_writes_{bytes_max, delay_target};
-  std::uint64_t usual_answer_bytes_ = 0;
+  Kind gets_{1, calls_max};
+  Kind small_writes_{write_cost_min, bytes_max};
+  Kind large_writes_{write_cost_min, bytes_max};
 };
 
 }  // namespace grey::client

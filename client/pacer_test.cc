@@ -14,7 +14,7 @@ std::uint64_t fill(Pacer::Claim claim) {
 }
 
 void answer_often(Pacer& pacer, std::uint64_t bytes) {
-  for (int i = 0; i < 200; ++i) pacer.note_answer(bytes, {});
+  for (int i = 0; i < 200; ++i) pacer.note_answer(bytes, {}, {});
 }
 
 /// One that has found its link to be fast.
@@ -25,9 +25,9 @@ Pacer wide_open() {
     for (std::uint64_t i = 0; i < Pacer::calls_max; ++i) {
       fill(claim);
       if (claim.window == pacer.claim_of_get().window) {
-        pacer.note_answer(Pacer::bytes_max, {});
+        pacer.note_answer(Pacer::bytes_max, {}, {});
       } else {
-        pacer.note_write(claim, {}, true);
+        pacer.note_write(claim, {}, true, {});
       }
     }
     claim.window->leave(claim.window->used());
@@ -46,12 +46,9 @@ TEST(Pacer, LargeWritesAreBoundedByBytesSmallOnesAndGetsByNumberAndEachByItself)
 TEST(Pacer, GetsFollowTheSizeOfAnswersBothWays) {
   Pacer pacer = wide_open();
   answer_often(pacer, Pacer::bytes_max / 4);
-  EXPECT_FALSE(pacer.do_answers_crowd());
   EXPECT_EQ(fill(pacer.claim_of_get()), 4u);
-  EXPECT_TRUE(pacer.do_answers_crowd());
   answer_often(pacer, 0);
   EXPECT_EQ(fill(pacer.claim_of_get()), Pacer::calls_max - 4);
-  EXPECT_FALSE(pacer.do_answers_crowd()) << "full, but not for their size";
 }
 
 TEST(Pacer, WhatIsSlowNarrowsItsOwnKindOnly) {
@@ -59,12 +56,25 @@ TEST(Pacer, WhatIsSlowNarrowsItsOwnKindOnly) {
   Pacer pacer = wide_open();
   answer_often(pacer, bytes);
   for (int i = 0; i < 4; ++i) {
-    pacer.note_write(pacer.claim_of_write(bytes), 2 * Pacer::delay_target, true);
-    pacer.note_answer(bytes, 4 * Pacer::delay_target);
+    pacer.note_write(pacer.claim_of_write(bytes), 2 * Pacer::delay_target, true, {});
+    pacer.note_answer(bytes, 4 * Pacer::delay_target, {});
   }
   EXPECT_EQ(fill(pacer.claim_of_write(bytes)), 2u);
   EXPECT_EQ(fill(pacer.claim_of_get()), 1u);
   EXPECT_GE(fill(pacer.claim_of_write(0)), Pacer::calls_max);
+}
+
+TEST(Pacer, RefusalsNarrowTheirOwnKindToAFew) {
+  Pacer pacer = wide_open();
+  for (const Pacer::Claim claim : {pacer.claim_of_write(0), pacer.claim_of_get()}) {
+    ASSERT_GE(fill(claim), Pacer::calls_max);
+    while (pacer.note_refusal(claim, {})) {
+      claim.window->leave(claim.cost);
+      ASSERT_EQ(fill(claim), 0u);
+    }
+    EXPECT_EQ(claim.window->used(), Pacer::calls_min * claim.cost);
+  }
+  EXPECT_EQ(fill(pacer.claim_of_write(Pacer::bytes_max / 4)), 4u);
 }
 
 TEST(Pacer, NothingIsTooLargeToGoAlone) {

@@ -57,6 +57,8 @@ class PacedWindow : public WorkWindow {
   }
 
  private:
+  using WorkWindow::set_limit;  // the next end would undo it
+
   DelayLimit pace_;
 };
 

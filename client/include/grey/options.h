@@ -53,6 +53,7 @@ struct Options {
   /// Retries (asking nodes again that have been asked and did not do it) are at most so many of a
   /// hundred operations, with 100 saved up at most; beyond that an operation ends with what the
   /// nodes said. Going to another node, and questions about a write in doubt, are no retries.
+  /// Beside these are the retries after an `overloaded` for which the client has slowed down.
   unsigned retry_percent = 20;
   /// And so many more in every second, for a program that makes few operations.
   unsigned retries_per_second = 10;
