@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Large values, few and many at a time: what three nodes carry out, and how much fails.
+"""Small and large values, few and many at a time: what three nodes carry out, and how much fails.
 
-    bench/large_values.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
+    bench/many_at_once.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
 Builds take turns, each time with a new cluster (`greyctl dev`). Prints a table in Markdown."""
 import collections
@@ -15,9 +15,11 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import BENCH_RAN, PATIENCE_S, builds_and_rounds, cells, cluster, total  # noqa: E402
 
-# Without `keys` nearly all are new ones.
+# Without `keys` there are 10,000, none of them there at first.
 Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])
-LOADS = [Load("put", 1_000_000, 1, 16), Load("put", 1_000_000, 1, 200),
+LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 32, 500),
+         Load("get", 100, 8, 2000, keys=10_000), Load("put", 10_000, 8, 500),
+         Load("put", 1_000_000, 1, 16), Load("put", 1_000_000, 1, 200),
          Load("put", 1_000_000, 24, 8), Load("overwrite", 1_000_000, 1, 200, keys=200),
          Load("put", 16_000_000, 8, 1),
          Load("get", 200_000, 1, 500, keys=40), Load("get", 1_000_000, 1, 200, keys=40)]
@@ -37,7 +39,7 @@ def measure(greyctl, load):
                    for i in range(load.clients)]
         printed = [client.communicate(timeout=PATIENCE_S)[0] for client in clients]
     if any(client.returncode not in BENCH_RAN for client in clients):
-        sys.exit(f"large_values: {greyctl} could not run {load}")
+        sys.exit(f"many_at_once: {greyctl} could not run {load}")
     reports = [json.loads(text) for text in printed]
     return (sum(report["operations_per_second"] for report in reports),
             total(report["errors"] for report in reports))
@@ -49,7 +51,7 @@ def main():
     print("|---|---|" + "---:|---:|" * len(builds))
     for load in LOADS:
         rounds = [[measure(build, load) for build in builds] for _ in range(round_count)]
-        print(f"| {load.name} of {load.value_bytes / 1e6:g} MB | "
+        print(f"| {load.name} of {load.value_bytes:,} B | "
               f"{load.clients} x {load.outstanding} |",
               " | ".join(cells(turns) for turns in zip(*rounds)), "|", flush=True)
 
