@@ -19,8 +19,6 @@ class Pacer {
  public:
   /// Of each kind: about what a node grants credit for, and a session has room for the answers of.
   static constexpr std::uint64_t calls_max = 1000;
-  /// Refusals leave so many small ones: one that hangs does not hold up the rest.
-  static constexpr std::uint64_t calls_min = 8;
   /// Of each kind: below what a session queues, and what a node with the default budget keeps of
   /// answers that are not read.
   static constexpr std::uint64_t bytes_max = 4u << 20;
@@ -67,10 +65,7 @@ class Pacer {
 
   /// A window as wide as both limits allow.
   struct Kind {
-    Kind(std::uint64_t cost_min, std::uint64_t limit)
-        : window(limit), refusals(calls_min * cost_min, limit) {
-      fit_window();
-    }
+    explicit Kind(std::uint64_t limit) : window(limit), refusals(limit) { fit_window(); }
     void note_end(std::uint64_t cost, std::uint64_t bytes, Duration took, bool is_done,
                   MonotonicTime now) noexcept {
       delays.note_end(bytes, took, is_done && (window.is_full() || window.waiting() > 0));
@@ -96,9 +91,9 @@ class Pacer {
     gets_.unit_bytes = (7 * gets_.unit_bytes + std::clamp<std::uint64_t>(bytes, 1, bytes_max)) / 8;
   }
 
-  Kind gets_{1, calls_max};
-  Kind small_writes_{write_cost_min, bytes_max};
-  Kind large_writes_{write_cost_min, bytes_max};
+  Kind gets_{calls_max};
+  Kind small_writes_{bytes_max};
+  Kind large_writes_{bytes_max};
 };
 
 }  // namespace grey::client

@@ -64,7 +64,7 @@ TEST(Pacer, WhatIsSlowNarrowsItsOwnKindOnly) {
   EXPECT_GE(fill(pacer.claim_of_write(0)), Pacer::calls_max);
 }
 
-TEST(Pacer, RefusalsNarrowTheirOwnKindToAFew) {
+TEST(Pacer, RefusalsNarrowTheirOwnKindToOne) {
   Pacer pacer = wide_open();
   for (const Pacer::Claim claim : {pacer.claim_of_write(0), pacer.claim_of_get()}) {
     ASSERT_GE(fill(claim), Pacer::calls_max);
@@ -72,7 +72,7 @@ TEST(Pacer, RefusalsNarrowTheirOwnKindToAFew) {
       claim.window->leave(claim.cost);
       ASSERT_EQ(fill(claim), 0u);
     }
-    EXPECT_EQ(claim.window->used(), Pacer::calls_min * claim.cost);
+    EXPECT_EQ(claim.window->used(), claim.cost);
   }
   EXPECT_EQ(fill(pacer.claim_of_write(Pacer::bytes_max / 4)), 4u);
 }

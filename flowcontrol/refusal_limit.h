@@ -19,14 +19,14 @@ class RefusalLimit {
   static constexpr std::uint64_t successes_per_place = 32;
   static constexpr Duration wary_time = std::chrono::seconds(1);
 
-  /// 0 < `min` <= `max`, in the unit of the costs. It begins at `max`.
-  RefusalLimit(std::uint64_t min, std::uint64_t max) noexcept : min_(min), max_(max), limit_(max) {}
+  /// `max` is above 0, in the unit of the costs. It begins there.
+  explicit RefusalLimit(std::uint64_t max) noexcept : max_(max), limit_(max) {}
 
-  /// `others` is what is under way beside the piece. True: nothing takes its place. False: they are
-  /// too little for that.
+  /// `others` is what is under way beside the piece. True: nothing takes its place. False: it was
+  /// alone.
   bool note_refusal(std::uint64_t others, MonotonicTime now) noexcept {
     wary_until_ = now + wary_time;
-    if (others < min_) return false;
+    if (others == 0) return false;
     limit_ = std::min(limit_, others);
     return true;
   }
@@ -38,7 +38,6 @@ class RefusalLimit {
   std::uint64_t limit() const noexcept { return limit_; }
 
  private:
-  std::uint64_t min_;
   std::uint64_t max_;
   std::uint64_t limit_;
   std::uint64_t successes_ = 0;

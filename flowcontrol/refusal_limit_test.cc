@@ -22,7 +22,7 @@ class Refusals : public ::testing::Test {
     return refused;
   }
 
-  RefusalLimit limit{8 * cost, 1000 * cost};
+  RefusalLimit limit{1000 * cost};
   std::uint64_t under_way = 0;
   MonotonicTime now{};
 };
@@ -42,8 +42,8 @@ TEST_F(Refusals, WhenTheyHaveCeasedTheLimitDoublesInARoundTripUpToItsBound) {
   EXPECT_EQ(limit.limit(), 1000 * cost);
 }
 
-TEST_F(Refusals, WhoAsksForLittleHasNothingToGiveUp) {
-  EXPECT_FALSE(limit.note_refusal(7 * cost, now));
+TEST_F(Refusals, WhoAsksForOneThingHasNothingToGiveUp) {
+  EXPECT_FALSE(limit.note_refusal(0, now));
   EXPECT_EQ(limit.limit(), 1000 * cost);
 }
 

@@ -175,7 +175,7 @@ TEST_F(ClientLoad, RetriesOfAllOperationsTogetherAreBounded) {
   std::deque<Ending<WriteResult>> writes(40);
   for (Ending<WriteResult>& ending : writes) client->async_put("k", "v", ending.handler());
   for (Ending<WriteResult>& ending : writes) EXPECT_EQ(ending.wait(io).error, errc::overloaded);
-  EXPECT_EQ(client->stats().retries, 100u + 40 - 8)
+  EXPECT_EQ(client->stats().retries, 100u + 39)
       << "what is saved up, one for each place given up, and not five for each";
   EXPECT_GT(client->stats().retries_denied, 0u);
 }
