@@ -44,7 +44,7 @@ TEST_F(EagerClients, AndOneThatMeetsAStall) {
   OperationTable& table = connect();
   set_sync_time(1ms);
   put(table, 4000, 10);  // opens its windows
-  ends();
+  ASSERT_EQ(ends(), (Ends{{"ok", 4000}}));
   put(table, 4000, 10);
   set_sync_time(700ms);
   w.world.run_for(700ms);
