@@ -129,23 +129,49 @@ void OperationTable::wake_for_room(flowcontrol::WorkWindow& window) {
   }
 }
 
-void OperationTable::pace_by(Running& running, const rpc::Reply& reply, MonotonicTime now,
-                             FlowReply& read) {
+// The room is at the node that was asked first. What a hedge meets says nothing of that one.
+void OperationTable::note_refusal(Running& running, std::size_t which, const rpc::Reply& reply) {
+  if (reply.code != ErrorCode::overloaded || !reply.answered) return;
+  if (which != 0 || running.room.window == nullptr) return;
+  running.has_yielded = running.pacer->note_refusal(running.room, transport_.now());
+}
+
+void OperationTable::pace_by(Running& running, std::size_t which, const rpc::Reply& reply,
+                             MonotonicTime now) {
   if (running.room.window == nullptr) return;
   Pacer& pacer = *running.pacer;
-  const Duration took = now - running.asked_at;
-  if (reply.code == ErrorCode::overloaded && reply.answered) {
-    read.has_yielded = pacer.note_refusal(running.room, now);
-  }
   // A condition that does not hold has been carried out as well as one that does.
   const bool is_done = reply.ok() || reply.code == ErrorCode::not_found ||
                        reply.code == ErrorCode::precondition_failed;
-  if (running.flow.type() != OperationType::get) {
-    pacer.note_write(running.room, took, is_done, now);
-  } else if (is_done) {
-    pacer.note_answer(reply.body.size(), took, now);
-  } else if (reply.code == ErrorCode::reply_too_large && reply.answered) {
-    pacer.note_size(std::uint64_t{4} * running.asked.reply_bytes_max);  // a guess
+  if (running.flow.type() == OperationType::get) {
+    if (is_done) pacer.note_size(reply.body.size());
+    if (reply.code == ErrorCode::reply_too_large && reply.answered) {
+      pacer.note_size(std::uint64_t{4} * running.asked.reply_bytes_max);  // a guess
+    }
+  }
+  pacer.note_end(running.room, now - running.asked_at, is_done && which == 0, now);
+}
+
+void OperationTable::check_invariants() const {
+  struct Claimed {
+    std::uint64_t used = 0;
+    std::size_t waiting = 0;
+  };
+  std::map<const flowcontrol::WorkWindow*, Claimed> claimed;
+  for (const auto& [id, running] : running_) {
+    GREY_CHECK(running.is_asking() || running.timer != 0);
+    if (running.is_asking()) {
+      claimed[running.room.window].used += running.room.cost;
+    } else {
+      ++claimed[running.room.window].waiting;
+    }
+  }
+  for (const auto& [node, pacer] : pacers_) {
+    for (const flowcontrol::WorkWindow* window : pacer.windows()) {
+      GREY_CHECK(window->used() == claimed[window].used);
+      GREY_CHECK(window->waiting() == claimed[window].waiting);
+      GREY_CHECK(window->is_full() || window->waiting() == 0);
+    }
   }
 }
 
@@ -238,6 +264,7 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   if (cookie != cookie_of(id, running.attempts, which) || !running.calls[which].out) return;
   running.calls[which].out = false;
   note_node(running.calls[which].node, reply, running.asked.at);
+  note_refusal(running, which, reply);
   if (running.is_asking()) {
     const Meaning meaning =
         meaning_of(running.asked.attempt, {reply.code, reply.sent, reply.answered});
@@ -248,7 +275,8 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   const MonotonicTime now = transport_.now();
   note_latency(running, which, reply, now);
   FlowReply read = read_reply(running, reply);
-  pace_by(running, reply, now, read);
+  read.has_yielded = std::exchange(running.has_yielded, false);
+  pace_by(running, which, reply, now);
   flowcontrol::WorkWindow* const window = leave_room(running);
   carry_out(running, running.flow.on_reply(read, now), now);
   if (window != nullptr) wake_for_room(*window);

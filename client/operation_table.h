@@ -45,6 +45,9 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   /// Gives up everything that is under way: destroying the result destroys the handlers uncalled.
   std::shared_ptr<void> take_all();
   std::size_t size() const noexcept { return running_.size(); }
+  /// Between callbacks: each operation awaits a call or a timer, the windows hold just what
+  /// operations claim, and none waits where there is room. Aborts otherwise; for tests.
+  void check_invariants() const;
 
   const Config& config() const noexcept { return config_; }
   Links& links() noexcept { return links_; }
@@ -82,8 +85,9 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
     MonotonicTime asked_at{};
     transport::TimerId timer = 0;  // of a wait, or until the hedge
     bool waits_for_node = false;
-    Pacer* pacer = nullptr;  // of the node that is asked
-    Pacer::Claim room;       // held while it asks, else waited for; no window: neither
+    bool has_yielded = false;  // this attempt was refused, and no other will take its room
+    Pacer* pacer = nullptr;    // of the node that is asked
+    Pacer::Claim room;         // held while it asks, else waited for; no window: neither
   };
 
   // rpc::CallSink
@@ -112,8 +116,9 @@ class OperationTable final : private rpc::CallSink, private Guide, private LinkE
   static flowcontrol::WorkWindow* leave_room(Running& running) noexcept;
   static void stop_waiting_for_room(Running& running) noexcept;
   void wake_for_room(flowcontrol::WorkWindow& window);
-  static void pace_by(Running& running, const rpc::Reply& reply, MonotonicTime now,
-                      FlowReply& read);
+  void note_refusal(Running& running, std::size_t which, const rpc::Reply& reply);
+  static void pace_by(Running& running, std::size_t which, const rpc::Reply& reply,
+                      MonotonicTime now);
   bool send(Running& running, const Action& action, MonotonicTime now);
   bool call(Running& running, std::size_t which, NodeId node);
   static bool is_quick_read(const Running& running) noexcept;

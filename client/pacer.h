@@ -6,6 +6,7 @@
 // Pure. Not thread-safe.
 #pragma once
 #include <algorithm>
+#include <array>
 #include <cstdint>
 
 #include "flowcontrol/delay_limit.h"
@@ -37,18 +38,17 @@ class Pacer {
     return {&(is_large ? large_writes_ : small_writes_).window, std::max(bytes, write_cost_min)};
   }
 
-  /// The attempt has ended, and still has its room.
-  void note_write(const Claim& claim, Duration took, bool is_done, MonotonicTime now) noexcept {
-    kind_of(claim).note_end(claim.cost, claim.cost, took, is_done, now);
+  /// The attempt has ended, and still has its room. `is_done`: this node has carried it out.
+  void note_end(const Claim& claim, Duration took, bool is_done, MonotonicTime now) noexcept {
+    Kind& kind = kind_of(claim);
+    const bool is_limited = kind.window.is_full() || kind.window.waiting() > 0;
+    kind.delays.note_end(claim.cost * kind.unit_bytes, took, is_done && is_limited);
+    if (is_done) kind.refusals.note_success(claim.cost, now);
+    kind.fit_window();
   }
-  /// A get has its answer, and still its room.
-  void note_answer(std::uint64_t bytes, Duration took, MonotonicTime now) noexcept {
-    learn_size(bytes);
-    gets_.note_end(1, bytes, took, true, now);
-  }
-  /// Of a value that did not come.
+  /// Nobody knows how large a value is before it comes: the next are taken to be like the last few.
   void note_size(std::uint64_t bytes) noexcept {
-    learn_size(bytes);
+    gets_.unit_bytes = (7 * gets_.unit_bytes + std::clamp<std::uint64_t>(bytes, 1, bytes_max)) / 8;
     gets_.fit_window();
   }
   /// The node is overloaded; the attempt still has its room. True: no other will take that.
@@ -59,6 +59,9 @@ class Pacer {
     return has_yielded;
   }
   std::uint64_t usual_answer_bytes() const noexcept { return gets_.unit_bytes; }
+  std::array<const flowcontrol::WorkWindow*, 3> windows() const noexcept {
+    return {&gets_.window, &small_writes_.window, &large_writes_.window};
+  }
 
  private:
   static constexpr std::uint64_t write_cost_min = bytes_max / calls_max;
@@ -66,12 +69,6 @@ class Pacer {
   /// A window as wide as both limits allow.
   struct Kind {
     explicit Kind(std::uint64_t limit) : window(limit), refusals(limit) { fit_window(); }
-    void note_end(std::uint64_t cost, std::uint64_t bytes, Duration took, bool is_done,
-                  MonotonicTime now) noexcept {
-      delays.note_end(bytes, took, is_done && (window.is_full() || window.waiting() > 0));
-      if (is_done) refusals.note_success(cost, now);
-      fit_window();
-    }
     void fit_window() noexcept {
       window.set_limit(std::clamp<std::uint64_t>(delays.bytes() / unit_bytes, 1, refusals.limit()));
     }
@@ -85,10 +82,6 @@ class Pacer {
   Kind& kind_of(const Claim& claim) noexcept {
     if (claim.window == &small_writes_.window) return small_writes_;
     return claim.window == &gets_.window ? gets_ : large_writes_;
-  }
-  // Nobody knows how large a value is before it comes: the next are taken to be like the last few.
-  void learn_size(std::uint64_t bytes) noexcept {
-    gets_.unit_bytes = (7 * gets_.unit_bytes + std::clamp<std::uint64_t>(bytes, 1, bytes_max)) / 8;
   }
 
   Kind gets_{calls_max};

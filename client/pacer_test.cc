@@ -14,21 +14,18 @@ std::uint64_t fill(Pacer::Claim claim) {
 }
 
 void answer_often(Pacer& pacer, std::uint64_t bytes) {
-  for (int i = 0; i < 200; ++i) pacer.note_answer(bytes, {}, {});
+  for (int i = 0; i < 200; ++i) pacer.note_size(bytes);
 }
 
 /// One that has found its link to be fast.
 Pacer wide_open() {
   Pacer pacer;
+  answer_often(pacer, Pacer::bytes_max);
   for (const Pacer::Claim claim :
        {pacer.claim_of_write(Pacer::bytes_max), pacer.claim_of_write(0), pacer.claim_of_get()}) {
     for (std::uint64_t i = 0; i < Pacer::calls_max; ++i) {
       fill(claim);
-      if (claim.window == pacer.claim_of_get().window) {
-        pacer.note_answer(Pacer::bytes_max, {}, {});
-      } else {
-        pacer.note_write(claim, {}, true, {});
-      }
+      pacer.note_end(claim, {}, true, {});
     }
     claim.window->leave(claim.window->used());
   }
@@ -56,8 +53,8 @@ TEST(Pacer, WhatIsSlowNarrowsItsOwnKindOnly) {
   Pacer pacer = wide_open();
   answer_often(pacer, bytes);
   for (int i = 0; i < 4; ++i) {
-    pacer.note_write(pacer.claim_of_write(bytes), 2 * Pacer::delay_target, true, {});
-    pacer.note_answer(bytes, 4 * Pacer::delay_target, {});
+    pacer.note_end(pacer.claim_of_write(bytes), 2 * Pacer::delay_target, true, {});
+    pacer.note_end(pacer.claim_of_get(), 4 * Pacer::delay_target, true, {});
   }
   EXPECT_EQ(fill(pacer.claim_of_write(bytes)), 2u);
   EXPECT_EQ(fill(pacer.claim_of_get()), 1u);
