@@ -13,7 +13,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import BENCH_RAN, PATIENCE_S, builds_and_rounds, cells, cluster, total  # noqa: E402
+from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare, total  # noqa: E402
 
 # Without `keys` there are 10,000, none of them there at first.
 Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])
@@ -46,14 +46,13 @@ def measure(greyctl, load):
 
 
 def main():
-    builds, round_count = builds_and_rounds(__doc__)
+    builds, round_count, loads = command_line(__doc__, LOADS)
     print("| load | clients x under way |" + " a second | failed |" * len(builds))
     print("|---|---|" + "---:|---:|" * len(builds))
-    for load in LOADS:
-        rounds = [[measure(build, load) for build in builds] for _ in range(round_count)]
+    for load in loads:
         print(f"| {load.name} of {load.value_bytes:,} B | "
               f"{load.clients} x {load.outstanding} |",
-              " | ".join(cells(turns) for turns in zip(*rounds)), "|", flush=True)
+              compare(measure, builds, round_count, load), "|", flush=True)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
     bench/short_clients.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
 Builds take turns, each time with a new cluster (`greyctl dev`). Prints sums, in Markdown."""
+import collections
 import concurrent.futures
 import json
 import pathlib
@@ -13,9 +14,11 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import PATIENCE_S, builds_and_rounds, cluster  # noqa: E402
+from dev_cluster import PATIENCE_S, cluster, command_line  # noqa: E402
 
 PUTS = 300
+Load = collections.namedtuple("Load", "keys")
+LOADS = [Load(PUTS), Load(1)]
 
 
 def measure(greyctl, keys):
@@ -33,10 +36,10 @@ def measure(greyctl, keys):
 
 
 def main():
-    builds, round_count = builds_and_rounds(__doc__)
+    builds, round_count, loads = command_line(__doc__, LOADS)
     print("| keys |" + " puts | PREPAREs | failed or in doubt |" * len(builds))
     print("|---:|" + "---:|---:|---:|" * len(builds))
-    for keys in (PUTS, 1):
+    for (keys,) in loads:
         rounds = [[count for build in builds for count in measure(build, keys)]
                   for _ in range(round_count)]
         print(f"| {keys} |", " | ".join(str(sum(column)) for column in zip(*rounds)), "|", flush=True)

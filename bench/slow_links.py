@@ -18,7 +18,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import BENCH_RAN, PATIENCE_S, builds_and_rounds, cells, cluster  # noqa: E402
+from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare  # noqa: E402
 
 Load = collections.namedtuple("Load", "link megabits name value_bytes outstanding")
 LOADS = [Load("client", 100, "get", 16_000_000, 1), Load("client", 100, "get", 100_000, 200),
@@ -88,15 +88,14 @@ def measure(greyctl, load):
 
 
 def main():
-    builds, round_count = builds_and_rounds(__doc__)
+    builds, round_count, loads = command_line(__doc__, LOADS)
     if os.geteuid() != 0 or not shutil.which("tc"):
         sys.exit("slow_links: run it as root, with the package iproute2 installed")
     print("| link, Mbit/s | load | under way |" + " % of the link | failed |" * len(builds))
     print("|---|---|---:|" + "---:|---:|" * len(builds))
-    for load in LOADS:
-        rounds = [[measure(build, load) for build in builds] for _ in range(round_count)]
+    for load in loads:
         print(f"| {load.link}, {load.megabits} | {load.name} of {load.value_bytes / 1e6:g} MB | "
-              f"{load.outstanding} |", " | ".join(cells(turns) for turns in zip(*rounds)), "|",
+              f"{load.outstanding} |", compare(measure, builds, round_count, load), "|",
               flush=True)
 
 

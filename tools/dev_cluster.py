@@ -12,14 +12,28 @@ BENCH_RAN = (0, 8, 9)
 PATIENCE_S = 120
 
 
-def builds_and_rounds(description):
-    """The command line of a script that compares builds."""
-    parser = argparse.ArgumentParser(description=description,
+def command_line(description, loads):
+    """Of a script that compares builds: those, the number of rounds, and the loads to run."""
+    rows = "".join(f"\n  {number:2} {load}" for number, load in enumerate(loads, 1))
+    parser = argparse.ArgumentParser(description=description, epilog="rows:" + rows,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("greyctl", nargs="+", help="of each build; its greyd is found from there")
     parser.add_argument("--rounds", type=int, default=3, help="turns of each build (3)")
+    numbers = range(1, len(loads) + 1)
+    parser.add_argument("--rows", type=int, nargs="+", choices=numbers, default=numbers,
+                        metavar="N", help="only these (all)")
     arguments = parser.parse_args()
-    return arguments.greyctl, arguments.rounds
+    return arguments.greyctl, arguments.rounds, [loads[number - 1] for number in arguments.rows]
+
+
+def compare(measure, builds, round_count, load):
+    """The cells of a row. Each round is begun by another build."""
+    turns = [[] for _ in builds]
+    for first in range(round_count):
+        for step in range(len(builds)):
+            which = (first + step) % len(builds)
+            turns[which].append(measure(builds[which], load))
+    return " | ".join(map(cells, turns))
 
 
 def total(errors):
