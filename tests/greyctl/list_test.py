@@ -4,7 +4,7 @@ import base64
 import json
 import unittest
 
-from harness import DEADLINE, NOT_FOUND, OK, PRECONDITION, UNREACHABLE, USAGE, ClusterCase
+from harness import NOT_FOUND, OK, PRECONDITION, UNREACHABLE, USAGE, ClusterCase
 
 
 def lines_of(*objects):
@@ -14,16 +14,8 @@ def lines_of(*objects):
 class Lists(ClusterCase):
     def put_many(self, prefix, count):
         keys = [f"{prefix}{i:04}" for i in range(count)]
-        left = keys
-        while left:
-            ended = self.greyctl("batch", stdin=lines_of(
-                *({"op": "put", "key": key, "value": "v" + key} for key in left)))
-            outcomes = [json.loads(line) for line in ended.out.splitlines()]
-            left = [told["key"] for told in outcomes if told["outcome"] != "ok"]
-            # A busy machine's nodes refuse some of a thousand at once; those are safe to repeat.
-            refused = {told["outcome"] for told in outcomes} - {"ok"}
-            self.assertLessEqual(refused, {"overloaded"}, ended.err)
-            self.assertEqual(ended.code, DEADLINE if refused else OK, ended.err)
+        self.expect(OK, "batch", stdin=lines_of(
+            *({"op": "put", "key": key, "value": "v" + key} for key in keys)))
         return keys
 
     def test_keys_in_order_however_many(self):
