@@ -90,7 +90,7 @@ void ClientProcess::run(const HistoryEvent& operation, Duration timeout, Done do
           on_result(operation, deadline, done, result, value);
         });
     fill_in(operation, *request);
-    table_.start(operation.sequence, std::move(request), transport_.now(), deadline);
+    table_.start(++last_id_, std::move(request), transport_.now(), deadline);
   });
 }
 

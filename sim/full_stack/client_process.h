@@ -38,12 +38,14 @@ class ClientProcess final : public OperationRunner {
                 ClientRecords& records, Random random);
   ~ClientProcess() override;
 
+  /// Any number at a time.
   void run(const HistoryEvent& operation, Duration timeout, Done done) override;
   /// Over a connection to that node alone: whether it serves, not whether the library gets around
   /// one that does not.
   void read_through(NodeId node, const HistoryEvent& read, Duration timeout, Done done) override;
   /// Ends the connections of read_through().
   void close_direct_links() { direct_.clear(); }
+  void check_invariants() const { table_.check_invariants(); }
 
  private:
   void fill_in(const HistoryEvent& operation, client::Request& request);
@@ -60,6 +62,7 @@ class ClientProcess final : public OperationRunner {
   Random random_;
   transport::sim::SimTransport& transport_;
   client::OperationTable table_;
+  std::uint64_t last_id_ = 0;
   std::map<NodeId, std::unique_ptr<rpc::Channel>> direct_;
 };
 

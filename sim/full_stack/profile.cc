@@ -60,6 +60,19 @@ void many_nodes(FullProfile& p, Random& random) {
   p.disk_error_chance = random.chance(0.7) ? 0.002 * random.unit() : 0;
 }
 
+void crowds(FullProfile& p, Random& random) {
+  p.workload.clients = random.between(1, 4);
+  p.callers = static_cast<std::uint32_t>(random.between(40, 160) / p.workload.clients);
+  // The checker's work grows exponentially with what overlaps on one key.
+  p.workload.keys = random.between(30, 80);
+  p.workload.operations = 600;
+  p.values.medium_percent = 20;
+  p.values.large_percent = static_cast<std::uint32_t>(random.between(0, 60));
+  if (random.chance(0.7)) p.network.bandwidth_bytes_per_s = 100'000u << random.below(7);
+  if (random.chance(0.5)) p.node_operations_max = 1u << random.below(6);
+  if (random.chance(0.5)) p.node_memory_budget_bytes = 128u << 20;
+}
+
 using SingleFault = FullProfile::SingleFault;
 
 constexpr std::pair<std::string_view, SingleFault> single_faults[] = {
@@ -101,7 +114,7 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
   w.draw_options(random);
   if (kind == "calm") return p;
   if (kind == "hostile" || kind == "contention" || kind == "wide" || kind == "listing" ||
-      kind == "shards" || kind == "single" || kind == "homes") {
+      kind == "shards" || kind == "single" || kind == "homes" || kind == "crowded") {
     bad_network(p, random);
     all_faults(p, random);
     if (kind == "single") {
@@ -109,6 +122,7 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
       p.disk_damage_weight = 0;  // nobody else has what would be lost
     }
     if (kind == "wide") many_nodes(p, random);
+    if (kind == "crowded") crowds(p, random);
     if (kind == "shards") p.shards_max = 4;
     p.preferred_homes = kind == "homes";
     if (kind == "listing" || kind == "shards") {

@@ -18,6 +18,11 @@ struct FullProfile {
   storage::MemoryDiskOptions disk;  // as long as it makes no errors
   double disk_error_chance = 0;     // of each read and each commit, until the faults are over
   ValueSizes values;
+  /// Of each of the workload's clients: they share its library, and do one operation at a time
+  /// each.
+  std::uint32_t callers = 1;
+  std::optional<std::uint32_t> node_operations_max;       // overload.operations_max
+  std::optional<std::uint64_t> node_memory_budget_bytes;  // memory.budget_bytes
   std::size_t listers = 0;       // programs that list all keys, again and again
   std::uint16_t shards_max = 1;  // every start of a node draws how many it has
   bool preferred_homes = false;  // every start of a node draws whom it prefers
@@ -56,6 +61,8 @@ struct FullProfile {
   /// "listing": everything, many keys, and listings of them all; "shards": the same, of nodes with
   /// several shards, another number after every start;
   /// "single": everything but lost disks, one node that has the only replica of each key;
+  /// "homes": everything, and nodes disagree about who is to be home;
+  /// "crowded": everything, and programs ask more at once than links carry or nodes admit;
   /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut", "-isolate": the single faults above;
   /// in most of these runs every key is written once. Empty for an unknown kind.
   static std::optional<FullProfile> draw(std::string_view kind, Random& random);

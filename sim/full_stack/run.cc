@@ -38,24 +38,9 @@ class Run {
         nemesis_(world_, nodes_, ring_, profile_, random_.fork()) {
     report_.seed = options.seed;
     report_.profile = profile_.workload.kind;
-    for (const cluster::TopologyNode& node : topology_.nodes) {
-      cluster::NodeConfig config = cluster::testing::simulated_config(node.id, topology_);
-      const Duration age = profile_.workload.tombstone_age;
-      config.tombstone_age = age > Duration(0) ? age : std::chrono::hours(24);
-      config.scrub_interval = seconds(10);
-      nodes_.push_back(
-          std::make_unique<NodeProcess>(world_, std::move(config), random_.fork(), profile_.disk));
-      if (profile_.shards_max > 1) nodes_.back()->vary_shards(profile_.shards_max);
-      if (profile_.preferred_homes) nodes_.back()->vary_preferred_homes();
-    }
+    for (const cluster::TopologyNode& node : topology_.nodes) add_node(node.id);
     if (!profile_.workload.written_once) knowledge_.last_seen.resize(profile_.workload.keys);
-    for (std::uint32_t i = 0; i < profile_.workload.clients; ++i) {
-      processes_.push_back(std::make_unique<ClientProcess>(i, world_, topology_, profile_, records_,
-                                                           random_.fork()));
-      clients_.push_back(std::make_unique<Client>(i, world_, profile_.workload, *processes_.back(),
-                                                  knowledge_, report_.history, report_.workload,
-                                                  random_.fork()));
-    }
+    for (std::uint32_t i = 0; i < profile_.workload.clients; ++i) add_program(i);
     for (std::size_t i = 0; i < profile_.listers; ++i) {
       const auto number = static_cast<std::uint32_t>(clients_.size() + i);
       listers_.push_back(
@@ -69,7 +54,7 @@ class Run {
     move_a_clock();
     nemesis_.start();
     for (auto& lister : listers_) lister->start();
-    run_clients(profile_.workload.operations);
+    run_clients(profile_.workload.operations, profile_.callers);
     for (auto& lister : listers_) lister->stop();
     drive(minutes(1));
     check_during_faults();
@@ -87,13 +72,42 @@ class Run {
   }
 
  private:
+  void add_node(NodeId id) {
+    cluster::NodeConfig config = cluster::testing::simulated_config(id, topology_);
+    const Duration age = profile_.workload.tombstone_age;
+    config.tombstone_age = age > Duration(0) ? age : std::chrono::hours(24);
+    config.scrub_interval = seconds(10);
+    if (const auto limit = profile_.node_operations_max) config.overload_operations_max = *limit;
+    if (const auto bytes = profile_.node_memory_budget_bytes) {
+      config.memory_budget_bytes = *bytes;
+      config.connections_max = 64;  // that the smallest budget has room for
+    }
+    nodes_.push_back(
+        std::make_unique<NodeProcess>(world_, std::move(config), random_.fork(), profile_.disk));
+    if (profile_.shards_max > 1) nodes_.back()->vary_shards(profile_.shards_max);
+    if (profile_.preferred_homes) nodes_.back()->vary_preferred_homes();
+  }
+
+  void add_program(std::uint32_t number) {
+    processes_.push_back(std::make_unique<ClientProcess>(number, world_, topology_, profile_,
+                                                         records_, random_.fork()));
+    for (std::uint32_t i = 0; i < profile_.callers; ++i) {
+      clients_.push_back(std::make_unique<Client>(
+          number * profile_.callers + i, world_, profile_.workload, *processes_.back(), knowledge_,
+          report_.history, report_.workload, random_.fork()));
+    }
+  }
+
   void violated(std::string what) {
     if (report_.violation.empty()) report_.violation = std::move(what);
   }
 
-  void run_clients(std::size_t operations) {
+  /// By so many callers of each program.
+  void run_clients(std::size_t operations, std::uint32_t callers) {
     std::size_t budget = operations;
-    for (auto& client : clients_) client->run(&budget);
+    for (std::size_t i = 0; i < clients_.size(); ++i) {
+      if (i % profile_.callers < callers) clients_[i]->run(&budget);
+    }
     drive(minutes(60));
   }
 
@@ -117,6 +131,7 @@ class Run {
       }
       if (++steps % 64 == 0) {
         for (const auto& node : nodes_) node->check_invariants();
+        for (const auto& process : processes_) process->check_invariants();
       }
     }
   }
@@ -166,6 +181,7 @@ class Run {
     quiet.reset_chance = 0;
     quiet.slow_chance = 0;
     quiet.loss_chance = 0;
+    quiet.bandwidth_bytes_per_s = 0;
     world_.set_network_options(quiet);
   }
 
@@ -232,7 +248,7 @@ class Run {
   void check_clients_after_faults() {
     // Competing writers may leave a write unknown even then; nothing else may go wrong.
     const std::uint64_t failed = report_.workload.not_applied;
-    run_clients(4 * clients_.size());
+    run_clients(4 * processes_.size(), 1);
     if (report_.workload.not_applied > failed) {
       violated("an operation failed although all faults are over: " + records_.last_error);
     }
@@ -324,7 +340,7 @@ class Run {
     });
     if (is_busy) return "still has operations under way";
     const protocol::NodeStatus status = process.status();
-    const std::size_t programs = clients_.size() + listers_.size();
+    const std::size_t programs = processes_.size() + listers_.size();
     const std::size_t expected = lanes_to(process.id()) + programs * process.shards().size();
     if (figure(status.counters, "connections") != expected) {
       return "has " + std::to_string(figure(status.counters, "connections")) +
@@ -405,7 +421,7 @@ Result<FullRunReport> run_full_stack(const FullRunOptions& options) {
     return fail(ErrorCode::usage,
                 "unknown profile '" + options.profile +
                     "'; of the full stack there are calm, hostile, contention, "
-                    "wide, listing, shards, single, homes, "
+                    "wide, listing, shards, single, homes, crowded, "
                     "and failover- with kill, vanish, freeze, drain, cut or isolate");
   }
   return Run(options, *std::move(profile), random).run();

@@ -2,6 +2,7 @@
 // damaged or mixed up anywhere on its way is noticed. Most are small, some span frames, a few
 // travel in chunks.
 #pragma once
+#include <algorithm>
 #include <charconv>
 #include <optional>
 
@@ -25,9 +26,13 @@ inline Bytes text_of(ValueNumber value, const ValueSizes& sizes) {
                                  : percentile < sizes.large_percent + sizes.medium_percent ? 20'000
                                                                                            : 64;
   const std::size_t filling = (lot >> 8) % size_max;
-  text.reserve(text.size() + 1 + filling);
   text += ':';
-  for (std::size_t i = 0; i < filling; ++i) text += static_cast<char>(lot >> (i % 56));
+  const std::size_t start = text.size();
+  const std::size_t end = start + filling;
+  text.reserve(end);
+  constexpr std::size_t period = 56;
+  for (std::size_t i = 0; i < std::min(filling, period); ++i) text += static_cast<char>(lot >> i);
+  while (text.size() < end) text.append(text, start, end - text.size());
   return text;
 }
 
