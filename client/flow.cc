@@ -230,9 +230,12 @@ Action Flow::wait_for_nodes(MonotonicTime now) {
 }
 
 Action Flow::expire() {
-  if (has_write_in_doubt()) {
-    return finish(ErrorCode::outcome_unknown,
-                  "no node could tell before the deadline; last: " + last_error_.message());
+  if (doubt_) {
+    // Only the name: its text may say "not applied", which is true of the question, not of the
+    // write.
+    const std::string last =
+        last_error_ ? "; last: " + std::string(error_name(last_error_.code)) : "";
+    return finish(ErrorCode::outcome_unknown, "no node could tell before the deadline" + last);
   }
   // What kept the operation from running, where that says more than that time ran out.
   switch (last_error_.code) {

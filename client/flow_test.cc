@@ -229,6 +229,23 @@ TEST(Flow, AWriteInDoubtEndsUnknownAtItsDeadline) {
   EXPECT_LE(story.now, begin + 10s);
 }
 
+TEST(Flow, QuestionsThatFailDoNotMakeItSayThatTheWriteWasNotApplied) {
+  for (const OperationType type : {OperationType::put, OperationType::resolve}) {
+    Story story(type);
+    story.silence();
+    while (story.last.kind != Kind::finish) {
+      if (story.last.kind == Kind::send) {
+        story.reply(ErrorCode::no_quorum);
+      } else {
+        story.wake();
+      }
+    }
+    EXPECT_TRUE(story.ends(ErrorCode::outcome_unknown));
+    EXPECT_EQ(story.flow.result().detail,
+              "no node could tell before the deadline; last: no_quorum");
+  }
+}
+
 TEST(Flow, ASubmissionLeavesTimeToFindOut) {
   Story story(OperationType::put);
   EXPECT_EQ(story.last.at, story.now + 3s);

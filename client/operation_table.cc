@@ -387,7 +387,10 @@ void OperationTable::finish(std::uint64_t id) {
   Running& running = node.mapped();
   if (running.timer != 0) transport_.cancel(running.timer);
   stop_waiting_for_room(running);
-  if (running.flow.result().code == ErrorCode::outcome_unknown) counters_.outcomes_unknown.add();
+  if (running.flow.result().code == ErrorCode::outcome_unknown &&
+      running.flow.type() != OperationType::resolve) {
+    counters_.outcomes_unknown.add();
+  }
   running.request->end(running.flow.result(), std::move(running.got));
 }
 

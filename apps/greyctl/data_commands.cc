@@ -192,7 +192,8 @@ ExitCode run_cas(const Context& context, const DataArguments& arguments) {
 ExitCode report_unresolved(const Context& context, const DataArguments& arguments, ErrorCode code,
                            const std::string& detail) {
   const ExitCode ends = exit_code_of(code);
-  const bool in_doubt = ends == ExitCode::no_quorum || ends == ExitCode::deadline;
+  const bool in_doubt = ends == ExitCode::no_quorum || ends == ExitCode::deadline ||
+                        ends == ExitCode::outcome_unknown;
   Problem problem = explain(in_doubt ? ErrorCode::outcome_unknown : code, detail,
                             context.situation("resolve", arguments.key));
   if (in_doubt) {

@@ -39,6 +39,7 @@ class NodesDie(Case):
         token = "00000000000000010000000000000002-0000000000000003.1.0.0.0.0.0.40"
         unresolved = self.expect(UNKNOWN, "resolve", "k", token, "--timeout", "2s")
         self.assertIn("ask again", unresolved.err)
+        self.assertNotIn("not applied", unresolved.err)
         stale = self.expect(OK, "get", "k", "--level", "one")  # needs no majority
         self.assertEqual(stale.out, b"during")
         self.assertIn("stale read", stale.err)
