@@ -31,8 +31,8 @@ constexpr const char* footer = R"(Examples:
 --stack full runs whole nodes and the client library over simulated connections and disks.
 Profiles: calm, hostile, contention and wide (five to nine nodes); of the messages also expiry,
 repair, purge, memory, home, busy and cramped; of the full stack also listing, shards, homes,
-crowded (overload, slow links), single (one node), failover-kill, failover-vanish, failover-freeze,
-failover-drain, failover-cut and failover-isolate.
+congested (overload, slow links), crowded (the same with faults), single (one node), failover-kill,
+failover-vanish, failover-freeze, failover-drain, failover-cut and failover-isolate.
 A run is replayed exactly by its stack, seed and profile: same events, same hash. The history of a run
 that violates something is left in the working directory; grey-lincheck draws it.
 --without leaves out some of: crash, sync-crash, pause, partition, disk, stall, loss, duplicate,

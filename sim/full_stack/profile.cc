@@ -113,6 +113,12 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
   quiet_parts(p, random);
   w.draw_options(random);
   if (kind == "calm") return p;
+  if (kind == "congested") {
+    crowds(p, random);
+    w.operation_timeout = seconds(10);
+    p.must_carry_all = p.network.bandwidth_bytes_per_s == 0;
+    return p;
+  }
   if (kind == "hostile" || kind == "contention" || kind == "wide" || kind == "listing" ||
       kind == "shards" || kind == "single" || kind == "homes" || kind == "crowded") {
     bad_network(p, random);

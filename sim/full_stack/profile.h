@@ -23,6 +23,7 @@ struct FullProfile {
   std::uint32_t callers = 1;
   std::optional<std::uint32_t> node_operations_max;       // overload.operations_max
   std::optional<std::uint64_t> node_memory_budget_bytes;  // memory.budget_bytes
+  bool must_carry_all = false;   // whatever nodes refuse, no operation may fail for it
   std::size_t listers = 0;       // programs that list all keys, again and again
   std::uint16_t shards_max = 1;  // every start of a node draws how many it has
   bool preferred_homes = false;  // every start of a node draws whom it prefers
@@ -63,6 +64,7 @@ struct FullProfile {
   /// "single": everything but lost disks, one node that has the only replica of each key;
   /// "homes": everything, and nodes disagree about who is to be home;
   /// "crowded": everything, and programs ask more at once than links carry or nodes admit;
+  /// "congested": the same without faults;
   /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut", "-isolate": the single faults above;
   /// in most of these runs every key is written once. Empty for an unknown kind.
   static std::optional<FullProfile> draw(std::string_view kind, Random& random);

@@ -190,6 +190,9 @@ class Run {
       violated("an operation ran " + std::to_string(records_.latest / milliseconds(1)) +
                " ms beyond its deadline");
     }
+    if (profile_.must_carry_all && report_.workload.not_applied > 0) {
+      violated("an operation failed that there was time for: " + records_.last_error);
+    }
     if (profile_.single_fault == FullProfile::SingleFault::none) return;
     // Who writes what others write too may have to leave it unknown.
     const std::uint64_t unknown = profile_.workload.written_once ? report_.workload.unknown : 0;
@@ -421,7 +424,7 @@ Result<FullRunReport> run_full_stack(const FullRunOptions& options) {
     return fail(ErrorCode::usage,
                 "unknown profile '" + options.profile +
                     "'; of the full stack there are calm, hostile, contention, "
-                    "wide, listing, shards, single, homes, crowded, "
+                    "wide, listing, shards, single, homes, crowded, congested, "
                     "and failover- with kill, vanish, freeze, drain, cut or isolate");
   }
   return Run(options, *std::move(profile), random).run();

@@ -49,6 +49,8 @@ std::vector<Block> blocks() {
   }
   for (std::uint64_t i = 0; i < 2; ++i) out.push_back({"listing", i, 40});
   for (std::uint64_t i = 0; i < 4; ++i) out.push_back({"shards", i, 40});
+  for (std::uint64_t i = 0; i < 2; ++i) out.push_back({"crowded", i, 30});
+  out.push_back({"congested", 0, 30});
   out.push_back({"calm", 0, 60});
   for (const char* fault : {"kill", "vanish", "freeze", "drain", "cut", "isolate"}) {
     out.push_back({std::string("failover-") + fault, 0, 4});
@@ -145,6 +147,12 @@ TEST(FullStack, ListingsMeetKeysThatReplicasDoNotAgreeOn) {
   EXPECT_GT(listing.failed, 0u);
   EXPECT_GT(listing.undecided, 50u);
   EXPECT_GT(listing.names, listing.undecided) << "and of keys that they agree on";
+}
+
+TEST(FullStack, CrowdsAskMoreThanIsCarried) {
+  const auto run = run_full_stack({.seed = 2, .profile = "congested"});
+  ASSERT_TRUE(run.has_value());
+  EXPECT_TRUE(run->codes.contains(ErrorCode::overloaded));
 }
 
 TEST(FullStack, ShardsHandOverWhatIsNotTheirs) {
