@@ -15,6 +15,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
@@ -25,7 +26,8 @@ LOADS = [Load("client", 100, "get", 16_000_000, 1), Load("client", 100, "get", 1
          Load("client", 100, "put", 1_000_000, 32),
          Load("client", 10, "get", 1_000_000, 4), Load("client", 10, "get", 100_000, 32),
          Load("client", 10, "put", 1_000_000, 4), Load("client", 10, "put", 100_000, 64),
-         Load("nodes", 50, "put", 1_000_000, 16), Load("nodes", 50, "put", 100_000, 64)]
+         Load("nodes", 50, "put", 1_000_000, 16), Load("nodes", 50, "put", 100_000, 64),
+         Load("nodes", 3, "rebuild", 16_000_000, 1)]
 
 
 class Host(contextlib.AbstractContextManager):
@@ -58,15 +60,30 @@ def join(nodes, client):
     client.run("ip route add default via 10.0.0.1")
 
 
+def rebuild(greyctl, directory, load):
+    """As measure(), of a node that is given an empty disk."""
+    subprocess.run([*greyctl, "dev", "--data-dir", directory, "kill", "2"], check=True,
+                   capture_output=True, timeout=PATIENCE_S)
+    began_s = time.monotonic()
+    try:
+        subprocess.run([*greyctl, "rebuild", "2", "--data-dir", directory], check=True,
+                       capture_output=True, timeout=PATIENCE_S)
+    except subprocess.TimeoutExpired:
+        return 0, {"unfinished": 1}
+    megabits = load.outstanding * load.value_bytes * 8 / 1e6 / (time.monotonic() - began_s)
+    return 100 * megabits / load.megabits, {}
+
+
 def measure(greyctl, load):
     """Per cent of the link that carried values of operations that succeeded; the others' errors."""
     with (Host() as nodes, Host() as client, tempfile.TemporaryDirectory() as directory,
           contextlib.ExitStack() as running):
         join(nodes, client)
         reach = running.enter_context(cluster(greyctl, directory, [], within=nodes.enter))
-        bench = [*client.enter, greyctl, *reach, "-o", "json", "bench", "--workload", load.name,
+        bench = [*client.enter, greyctl, *reach, "-o", "json", "bench",
+                 "--workload", "put" if load.name == "put" else "get",
                  "--value-bytes", str(load.value_bytes), "--warm-up", "0"]
-        if load.name == "get":
+        if load.name != "put":
             bench += ["--keys", str(load.outstanding)]
             subprocess.run([*bench, "--outstanding", "1", "--duration", "100ms"], check=True,
                            stdout=subprocess.DEVNULL, timeout=PATIENCE_S)
@@ -76,6 +93,8 @@ def measure(greyctl, load):
         else:
             for host in (nodes, client):
                 host.slow_down("wire", load.megabits)
+        if load.name == "rebuild":
+            return rebuild([*nodes.enter, greyctl, *reach], directory, load)
         ran = subprocess.run([*bench, "--skip-load", "--outstanding", str(load.outstanding),
                               "--duration", "12s"], stdout=subprocess.PIPE, timeout=PATIENCE_S,
                              check=False)

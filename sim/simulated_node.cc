@@ -227,7 +227,7 @@ void SimulatedNode::ask(NodeId to, const cluster::RoundRequest& request,
   call(to, request, std::move(done));
 }
 void SimulatedNode::ask(NodeId to, const cluster::CopyRequest& request,
-                        RecoveryPeers::Answered<cluster::CopyReply> done) {
+                        RecoveryPeers::Answered<SharedBytes> done) {
   call(to, request, std::move(done));
 }
 
@@ -237,7 +237,10 @@ void SimulatedNode::answer(const cluster::RoundRequest& request, const Reply& re
 }
 template <typename Reply>
 void SimulatedNode::answer(const cluster::CopyRequest& request, Reply reply) {
-  node_->copies().on_copy(request, std::move(reply));
+  node_->copies().on_copy(request, [reply = std::move(reply)](Result<Bytes> body) mutable {
+    if (!body) return reply(std::unexpected(std::move(body.error())));
+    reply(SharedBytes(*std::move(body)));
+  });
 }
 
 template <typename Request, typename Reply>

@@ -89,7 +89,7 @@ class SimulatedNode final : private cluster::PeerSender,
   void ask(NodeId to, const cluster::RoundRequest& request,
            RecoveryPeers::Answered<cluster::RoundReply> done) override;
   void ask(NodeId to, const cluster::CopyRequest& request,
-           RecoveryPeers::Answered<cluster::CopyReply> done) override;
+           RecoveryPeers::Answered<SharedBytes> done) override;
   template <typename Request, typename Reply>
   void call(NodeId to, const Request& request, RecoveryPeers::Answered<Reply> done);
   template <typename Reply>

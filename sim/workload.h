@@ -35,7 +35,7 @@ struct WorkloadCounters {
   std::uint64_t stale_reads = 0;  // answered, and left out of the history
 };
 
-/// Carries operations out, one at a time.
+/// Carries operations out: one at a time for each caller that it has.
 class OperationRunner {
  public:
   /// What became of the operation, and the value that a get saw.

@@ -340,9 +340,12 @@ void Node::carry_out(const rpc::IncomingRequest& request, rpc::Responder respond
 }
 
 static ComparisonAnswers::Done answer_to(rpc::Responder responder) {
-  return [responder = std::move(responder)](const Result<Bytes>& body) mutable {
+  return [responder = std::move(responder)](Result<Bytes> body) mutable {
     if (body) {
-      (void)responder.answer({*body, {}});
+      // A head is copied, and without one the body would be nil: so it is the first byte alone.
+      const SharedBytes whole(*std::move(body));
+      const ByteView head = whole.view().substr(0, 1);
+      (void)responder.answer({head, SharedBytes::keep(whole.view().substr(head.size()), whole)});
     } else {
       (void)responder.refuse(body.error().code, body.error().detail);
     }

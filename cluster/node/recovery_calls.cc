@@ -15,11 +15,11 @@ constexpr Duration answer_timeout = std::chrono::seconds(30);
 }  // namespace
 
 void RecoveryCalls::call(NodeId to, std::uint32_t method, const Bytes& body,
-                         std::size_t reply_bytes_max,
-                         std::move_only_function<void(Result<ByteView>)> done) {
+                         std::size_t reply_bytes_max, Answered<SharedBytes> done) {
   rpc::CallOptions options;
   options.method = method;
   options.deadline = executor_.now() + answer_timeout;
+  options.deadline_with_progress = never;  // as long as any call may take (ADR 0044)
   options.reply_bytes_max = static_cast<std::uint32_t>(reply_bytes_max);
   links_.call(to, protocol::Lane::bulk, options, {body, {}},
               [done = std::move(done)](const rpc::Reply& reply) mutable {
@@ -29,7 +29,8 @@ void RecoveryCalls::call(NodeId to, std::uint32_t method, const Bytes& body,
                                    "that again, or remove the key"));
                 }
                 if (!reply.ok()) return done(fail(reply.code));
-                done(reply.body);
+                done(SharedBytes::keep(reply.body,
+                                       reply.chunked != nullptr ? *reply.chunked : SharedBytes()));
               });
 }
 
@@ -37,18 +38,16 @@ void RecoveryCalls::ask(NodeId to, const RoundRequest& request, Answered<RoundRe
   Bytes body;
   encode(request, body);
   call(to, peer_method::round, body, protocol::limit::reply_bytes_min,
-       [done = std::move(done)](Result<ByteView> answer) mutable {
-         done(answer ? decode_round_reply(*answer) : std::unexpected(std::move(answer.error())));
+       [done = std::move(done)](Result<SharedBytes> answer) mutable {
+         done(answer ? decode_round_reply(answer->view())
+                     : std::unexpected(std::move(answer.error())));
        });
 }
 
-void RecoveryCalls::ask(NodeId to, const CopyRequest& request, Answered<CopyReply> done) {
+void RecoveryCalls::ask(NodeId to, const CopyRequest& request, Answered<SharedBytes> done) {
   Bytes body;
   encode(request, body);
-  call(to, peer_method::copy, body, copy_reply_bytes_max(value_bytes_max_),
-       [done = std::move(done)](Result<ByteView> answer) mutable {
-         done(answer ? decode_copy_reply(*answer) : std::unexpected(std::move(answer.error())));
-       });
+  call(to, peer_method::copy, body, copy_reply_bytes_max(value_bytes_max_), std::move(done));
 }
 
 }  // namespace grey::cluster

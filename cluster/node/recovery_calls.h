@@ -15,11 +15,11 @@ class RecoveryCalls final : public RecoveryPeers {
       : links_(links), executor_(executor), value_bytes_max_(value_bytes_max) {}
 
   void ask(NodeId to, const RoundRequest& request, Answered<RoundReply> done) override;
-  void ask(NodeId to, const CopyRequest& request, Answered<CopyReply> done) override;
+  void ask(NodeId to, const CopyRequest& request, Answered<SharedBytes> done) override;
 
  private:
   void call(NodeId to, std::uint32_t method, const Bytes& body, std::size_t reply_bytes_max,
-            std::move_only_function<void(Result<ByteView>)> done);
+            Answered<SharedBytes> done);
 
   PeerLinks& links_;
   transport::Executor& executor_;

@@ -137,19 +137,10 @@ void ShardRouter::copy(const RoundRequest& request, ComparisonAnswers::Done done
 }
 
 void ShardRouter::copy(const CopyRequest& request, ComparisonAnswers::Done done) {
-  const auto answer = [request](StoreNode& store, auto reply) {
-    store.copies().on_copy(request,
-                           [reply = std::move(reply)](const Result<CopyReply>& copy) mutable {
-                             if (!copy) return reply(std::unexpected(copy.error()));
-                             Bytes body;
-                             encode(*copy, body);
-                             reply(std::move(body));
-                           });
-  };
   const std::uint16_t holder = shard_of(request.range, shard_.count);
-  if (holder == shard_.index) return answer(store_, std::move(done));
-  ask<Result<Bytes>>(holder, std::move(done), [answer](ShardRouter& there, auto reply) {
-    answer(there.store_, std::move(reply));
+  if (holder == shard_.index) return store_.copies().on_copy(request, std::move(done));
+  ask<Result<Bytes>>(holder, std::move(done), [request](ShardRouter& there, auto reply) {
+    there.store_.copies().on_copy(request, std::move(reply));
   });
 }
 

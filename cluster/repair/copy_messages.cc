@@ -60,6 +60,14 @@ Ballot read_ballot(Reader& in) {
   return ballot;
 }
 
+/// Of the same size for any floor.
+Bytes copy_reply_head(const Ballot& purge_floor) {
+  Bytes head;
+  Writer(head).array(1).array(4).bin_header(ballot_size_bytes);
+  append_ballot(head, purge_floor);
+  return head;
+}
+
 /// A packed name; its token is computed, so that nothing is stored where nobody would look for it.
 KeyName read_name(Reader& in) {
   KeyName name;
@@ -169,10 +177,9 @@ void encode(const CopyReply& reply, Bytes& out) {
     size += record.key.packed.size() + record.stored.size() + 2 * msgpack::header_bytes_max;
   }
   out.reserve(out.size() + size);
+  out += copy_reply_head(reply.purge_floor);
   Writer writer(out);
-  Bytes floor;
-  append_ballot(floor, reply.purge_floor);
-  writer.array(1).array(4).bin(floor).array(reply.records.size());
+  writer.array(reply.records.size());
   for (const CopiedRecord& record : reply.records) {
     const ByteView stored = record.stored;
     if (stored.size() <= part_bytes_max) {
@@ -188,6 +195,11 @@ void encode(const CopyReply& reply, Bytes& out) {
     writer.nil();
   }
   append_marks(reply.missing, out);
+}
+
+void set_purge_floor(Bytes& body, const Ballot& floor) {
+  const Bytes head = copy_reply_head(floor);
+  body.replace(0, head.size(), head);
 }
 
 Result<CopyReply> decode_copy_reply(ByteView bytes) {

@@ -83,5 +83,7 @@ void encode(const CopyRequest& request, Bytes& out);
 Result<CopyRequest> decode_copy_request(ByteView body);
 void encode(const CopyReply& reply, Bytes& out);
 Result<CopyReply> decode_copy_reply(ByteView body);
+/// Changes that of an encoded CopyReply, without touching its records.
+void set_purge_floor(Bytes& body, const Ballot& floor);
 
 }  // namespace grey::cluster

@@ -48,6 +48,14 @@ TEST(CopyMessages, AreReadAsTheyWereWritten) {
   EXPECT_EQ(decode_copy_reply(bytes_of(CopyReply{}))->stopped_at, std::nullopt);
 }
 
+TEST(CopyMessages, ThePurgeFloorCanBeSetAfterwards) {
+  CopyReply early = copy_reply();
+  early.purge_floor = {};
+  Bytes body = bytes_of(early);
+  set_purge_floor(body, copy_reply().purge_floor);
+  EXPECT_EQ(body, bytes_of(copy_reply()));
+}
+
 // Cut short at every byte, and with bytes changed: an error or another message, never a crash.
 TEST(CopyMessages, ThatAreDamagedAreRefused) {
   const auto decode_all = [](ByteView body) {

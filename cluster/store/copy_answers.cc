@@ -11,8 +11,7 @@ Result<RoundReply> CopyAnswers::on_round(const RoundRequest& request) const {
   return RoundReply{coordinator_.highest_round(), coordinator_.incarnation()};
 }
 
-void CopyAnswers::on_copy(CopyRequest request,
-                          std::move_only_function<void(Result<CopyReply>)> done) {
+void CopyAnswers::on_copy(CopyRequest request, std::move_only_function<void(Result<Bytes>)> done) {
   if (request.epoch != replica_.epoch()) return done(fail(ErrorCode::wrong_epoch));
   const RangeToken range = request.range;
   if (replica_.leaves().tree_of(range) == nullptr) return done(fail(ErrorCode::not_replica));
@@ -20,32 +19,27 @@ void CopyAnswers::on_copy(CopyRequest request,
     return done(fail(ErrorCode::replica_recovering));
   }
   replica_.note_lives(request.lives);
-  struct Copy {
-    CopyReply reply;
-    std::optional<KeyName> faulty;
-  };
-  auto copy = std::make_shared<Copy>();
+  auto faulty = std::make_shared<std::optional<KeyName>>();
   // A large value that was accepted before the fence may still be on its way to the disk.
   replica_.when_at_rest(
-      [this, range, copy, request = std::move(request), done = std::move(done)]() mutable {
+      [this, range, faulty, request = std::move(request), done = std::move(done)]() mutable {
         engine_.run(
-            [copy, request = std::move(request)](storage::BlockingReader& reader) -> Result<Bytes> {
-              auto reply = copy_records(reader, request, copy->faulty);
-              if (!reply) return std::unexpected(std::move(reply.error()));
-              copy->reply = *std::move(reply);
-              return Bytes();
+            [faulty, request = std::move(request)](storage::BlockingReader& reader) {
+              return copy_records(reader, request, *faulty);
             },
-            [this, alive = std::weak_ptr(alive_), range, copy,
-             done = std::move(done)](const Result<Bytes>& read) mutable {
+            [this, alive = std::weak_ptr(alive_), range, faulty,
+             done = std::move(done)](Result<Bytes> body) mutable {
               if (alive.expired()) return;
-              if (copy->faulty) replica_.report_fault(range, copy->faulty->token);
-              if (!read) return done(std::unexpected(read.error()));
+              if (*faulty) replica_.report_fault(range, (*faulty)->token);
+              if (!body) return done(std::move(body));
               if (replica_.memory_of(range) != RangeMemory::whole) {
                 return done(fail(ErrorCode::replica_recovering));
               }
-              copy->reply.purge_floor = replica_.purge_floor_of(range);
-              replica_.when_durable(
-                  [copy, done = std::move(done)]() mutable { done(std::move(copy->reply)); });
+              // Only now: it has to cover what was purged while the job ran.
+              set_purge_floor(*body, replica_.purge_floor_of(range));
+              replica_.when_durable([body = std::move(body), done = std::move(done)]() mutable {
+                done(std::move(body));
+              });
             });
       });
 }

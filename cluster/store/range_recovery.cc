@@ -5,8 +5,6 @@
 #include <utility>
 
 #include "base/check.h"
-#include "cluster/register/record_codec.h"
-#include "storage/record_frame.h"
 
 namespace grey::cluster {
 
@@ -21,22 +19,16 @@ constexpr Duration pause_max = std::chrono::milliseconds(250);
 
 std::string name_of(NodeId node) { return "node " + std::to_string(node); }
 
+RangeRecovery::Failure no_records_from(NodeId node, const Error& why) {
+  return {{why.code, name_of(node) + " does not send its records: " + why.message()}, node};
+}
+
 /// Says of a key what a replica without a record of it says whose purge floor is `floor`.
 Record removal_at(const Ballot& floor) {
   Record tombstone;
   tombstone.ballot = floor;
   tombstone.kind = RecordKind::tombstone;
   return tombstone;
-}
-
-/// The record that another replica has stored. Fails with storage_corrupt if it was damaged on its
-/// way, and with storage_newer_format.
-Result<Record> open_copy(CopiedRecord& copied) {
-  const SharedBytes whole(std::move(copied.stored));
-  const auto opened =
-      storage::open_record(record_storage_key(copied.key), whole.view(), record_version_max);
-  if (!opened) return std::unexpected(opened.error());
-  return decode_record(opened->payload, opened->version, whole);
 }
 
 }  // namespace
@@ -170,15 +162,9 @@ void RangeRecovery::ask_for_copies(std::size_t peer) {
   for (const KnownRecord& known : known_) {
     if (page_.contains(known.key.token, known.key.packed)) request.known.push_back(known.mark);
   }
-  peers_.ask(node, request, guarded([this, node, peer](Result<CopyReply> reply) {
-               if (!reply) {
-                 return finish(Failure{
-                     {reply.error().code,
-                      name_of(node) + " does not send its records: " + reply.error().message()},
-                     node});
-               }
-               take_copy(*std::move(reply));
-               ask_for_copies(peer + 1);
+  peers_.ask(node, request, guarded([this, node, peer](Result<SharedBytes> reply) {
+               if (!reply) return finish(no_records_from(node, reply.error()));
+               open_answer(peer, *std::move(reply));
              }));
 }
 
@@ -192,15 +178,29 @@ void RangeRecovery::shorten_page() {
   if (page_.contains(last->token, last->name)) page_ = page_.until(*last);
 }
 
-void RangeRecovery::take_copy(CopyReply reply) {
-  purge_floor_ = std::max(purge_floor_, reply.purge_floor);
-  answers_.push_back(
-      {reply.purge_floor, known_.size(), {reply.missing.begin(), reply.missing.end()}});
-  if (reply.stopped_at) page_ = page_.until(*reply.stopped_at);
-  for (CopiedRecord& record : reply.records) {
-    if (record.stored.size() < storage::record_frame_bytes) continue;
-    known_.push_back({mark_of(record.stored), record.key});
-    copied_.push_back(std::move(record));
+// Not on the loop: a node that spends too long on 64 MiB is taken for dead, and has to ask again.
+void RangeRecovery::open_answer(std::size_t peer, SharedBytes body) {
+  auto page = std::make_shared<Result<CopiedPage>>();
+  engine_.run(
+      [page, body = std::move(body)](storage::BlockingReader&) -> Result<Bytes> {
+        *page = open_copies(body.view());
+        return Bytes();
+      },
+      guarded([this, page, peer](const Result<Bytes>& ran) {
+        if (!ran) return finish(Failure{ran.error(), 0});
+        if (!*page) return finish(no_records_from(others_[peer], page->error()));
+        take_copies(*std::move(*page));
+        ask_for_copies(peer + 1);
+      }));
+}
+
+void RangeRecovery::take_copies(CopiedPage page) {
+  purge_floor_ = std::max(purge_floor_, page.purge_floor);
+  answers_.push_back({page.purge_floor, known_.size(), {page.missing.begin(), page.missing.end()}});
+  if (page.stopped_at) page_ = page_.until(*page.stopped_at);
+  for (OpenedCopy& copy : page.records) {
+    known_.push_back(copy.known);
+    copied_.push_back(std::move(copy));
   }
 }
 
@@ -235,16 +235,14 @@ void RangeRecovery::restore() {
     found[place_of(key)].is_faulty = true;
   }
   // Of each key the newest only: whatever is stored may give it its vote back.
-  for (CopiedRecord& copied : std::exchange(copied_, {})) {
+  for (OpenedCopy& copy : std::exchange(copied_, {})) {
     ++counters_.records;
-    counters_.bytes += copied.stored.size();
-    auto record = open_copy(copied);
-    if (!record) return finish(Failure{record.error(), 0});
-    if (store_.placement_of(copied.key).range != range_) {
+    counters_.bytes += copy.stored_bytes;
+    if (store_.placement_of(copy.known.key).range != range_) {
       return finish(Failure{{ErrorCode::bad_envelope, "a record of another range"}, 0});
     }
-    Record& kept = found.at(place_of(copied.key)).newest;
-    if (record->ballot > kept.ballot) kept = *std::move(record);
+    Record& kept = found.at(place_of(copy.known.key)).newest;
+    if (copy.record.ballot > kept.ballot) kept = std::move(copy.record);
   }
   awaited_ = 1;  // until all have been handed over
   for (auto& [place, findings] : found) {

@@ -38,7 +38,8 @@ class RecoveryPeers {
   virtual ~RecoveryPeers() = default;
   /// `done` is called once, never from inside this call; with an error if no answer comes in time.
   virtual void ask(NodeId to, const RoundRequest& request, Answered<RoundReply> done) = 0;
-  virtual void ask(NodeId to, const CopyRequest& request, Answered<CopyReply> done) = 0;
+  /// The answer is as CopyAnswers::on_copy() has encoded it.
+  virtual void ask(NodeId to, const CopyRequest& request, Answered<SharedBytes> done) = 0;
 };
 
 struct RecoveryCounters {
@@ -89,7 +90,8 @@ class RangeRecovery {
   void next_page();
   void ask_for_copies(std::size_t peer);
   void shorten_page();
-  void take_copy(CopyReply reply);
+  void open_answer(std::size_t peer, SharedBytes body);
+  void take_copies(CopiedPage page);
   /// The largest purge floor of those who have no record of the key: what is older was removed.
   Ballot removed_up_to(std::uint16_t holders) const;
   void restore();
@@ -125,7 +127,7 @@ class RangeRecovery {
   RecordSpan page_;
   std::vector<KnownRecord> known_;
   std::vector<KeyName> faulty_;  // nobody has sent them yet
-  std::vector<CopiedRecord> copied_;
+  std::vector<OpenedCopy> copied_;
   std::vector<Answer> answers_;  // of `others_`, in their order
 
   std::shared_ptr<char> alive_ = std::make_shared<char>();

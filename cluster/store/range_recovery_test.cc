@@ -1,4 +1,5 @@
-// Ranges with more records than a page holds, of which no two replicas have the same.
+// Ranges with more records than a page holds, of which no two replicas have the same;
+// and answers that are damaged.
 #include "cluster/store/range_recovery.h"
 
 #include <gtest/gtest.h>
@@ -71,10 +72,7 @@ TEST_P(ManyPages, EveryKeyHasItsNewestRecordAfterwards) {
   boot(1, true);
 
   RecoveryCounters counters;
-  RangeRecovery recovery(store(1), *this, executor_, members_[0]->engine, range_, std::nullopt,
-                         counters, {});
-  const auto failure =
-      await<std::optional<RangeRecovery::Failure>>([&](auto done) { recovery.start(done); });
+  const auto failure = recover(counters);
   ASSERT_FALSE(failure) << failure->error.message();
   EXPECT_GT(counters.pages, 2u) << "more than one for each span";
 
@@ -85,6 +83,33 @@ TEST_P(ManyPages, EveryKeyHasItsNewestRecordAfterwards) {
     if (newest[i] == 0) continue;
     ASSERT_EQ(read.record.value.view(), value_of_round(newest[i]).value.view()) << i;
   }
+}
+
+class DamagedCopies : public ::testing::Test, protected RecoveringStores {
+ protected:
+  DamagedCopies() : RecoveringStores(3, 100) {}
+};
+
+TEST_F(DamagedCopies, GiveNoVoteAndTheirSenderIsNamed) {
+  const KeyName key = keys_of_range(1)[0];
+  ASSERT_TRUE(ask_replica(3, key, AcceptRequest{value_of_round(1)}).granted);
+  boot(1, true);
+  RecoveryCounters counters;
+  for (const std::size_t bytes_left : {0, 9, 10, 100}) {  // of a frame of ten, and the record
+    change_copies_ = [bytes_left](Bytes& body) {
+      CopyReply reply = decode_copy_reply(std::exchange(body, {})).value();
+      for (CopiedRecord& record : reply.records) record.stored.resize(bytes_left);
+      encode(reply, body);
+    };
+    const auto failure = recover(counters);
+    ASSERT_TRUE(failure) << bytes_left;
+    EXPECT_EQ(failure->error.code, ErrorCode::storage_corrupt);
+    EXPECT_EQ(failure->node, 3u);
+    EXPECT_EQ(ask_replica(1, key, ReadRequest{}).error, ErrorCode::replica_recovering);
+  }
+  change_copies_ = nullptr;
+  EXPECT_FALSE(recover(counters));
+  EXPECT_EQ(ask_replica(1, key, ReadRequest{}).record.ballot, in_round(1));
 }
 
 }  // namespace

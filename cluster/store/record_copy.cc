@@ -116,8 +116,8 @@ Result<OwnPage> list_own(storage::BlockingReader& reader, const RecordSpan& span
   return page;
 }
 
-Result<CopyReply> copy_records(storage::BlockingReader& reader, const CopyRequest& request,
-                               std::optional<KeyName>& faulty) {
+Result<Bytes> copy_records(storage::BlockingReader& reader, const CopyRequest& request,
+                           std::optional<KeyName>& faulty) {
   const std::unordered_set<RecordMark> known(request.known.begin(), request.known.end());
   std::unordered_set<RecordMark> met;
   CopyReply reply;
@@ -144,7 +144,30 @@ Result<CopyReply> copy_records(storage::BlockingReader& reader, const CopyReques
   reply.stopped_at = has_no_room ? place_of(reply.records.back().key) : *std::move(stopped_at);
   std::ranges::copy_if(request.known, std::back_inserter(reply.missing),
                        [&met](RecordMark mark) { return !met.contains(mark); });
-  return reply;
+  Bytes body;
+  encode(reply, body);
+  return body;
+}
+
+Result<CopiedPage> open_copies(ByteView body) {
+  auto reply = decode_copy_reply(body);
+  if (!reply) return std::unexpected(std::move(reply.error()));
+  CopiedPage page{.purge_floor = reply->purge_floor,
+                  .records = {},
+                  .missing = std::move(reply->missing),
+                  .stopped_at = std::move(reply->stopped_at)};
+  page.records.reserve(reply->records.size());
+  for (CopiedRecord& copied : reply->records) {
+    const SharedBytes stored(std::move(copied.stored));
+    const auto opened =
+        storage::open_record(record_storage_key(copied.key), stored.view(), record_version_max);
+    if (!opened) return std::unexpected(opened.error());
+    auto record = decode_record(opened->payload, opened->version, stored);
+    if (!record) return std::unexpected(std::move(record.error()));
+    page.records.push_back(
+        {{mark_of(stored.view()), std::move(copied.key)}, *std::move(record), stored.size()});
+  }
+  return page;
 }
 
 }  // namespace grey::cluster

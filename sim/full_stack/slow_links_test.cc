@@ -13,10 +13,11 @@ class SlowLinks : public WithClients {
   void SetUp() override { ASSERT_TRUE(w.start()); }
 
   /// Between it and each node, both ways.
-  void slow_down(HostId host, std::uint64_t bytes_per_s) {
+  void slow_down(HostId host, std::uint64_t bytes_per_s, transport::sim::NetworkOptions link = {}) {
+    link.bandwidth_bytes_per_s = bytes_per_s;
     for (const HostId node : {1, 2, 3}) {
-      w.world.set_link_options(host, node, {.bandwidth_bytes_per_s = bytes_per_s});
-      w.world.set_link_options(node, host, {.bandwidth_bytes_per_s = bytes_per_s});
+      w.world.set_link_options(host, node, link);
+      w.world.set_link_options(node, host, link);
     }
   }
   /// The first client, which has put key 1.
@@ -84,6 +85,18 @@ TEST_F(SlowLinks, ANodeThatHasMissedLargeValuesGetsThem) {
   }
   EXPECT_GE(healed, 40u);
   EXPECT_LE(bytes, 2 * 40 * megabyte) << "each of the two others may send it";
+}
+
+TEST_F(SlowLinks, ANewDiskGetsValuesThatTravelLongerThanAnAnswerIsWaitedFor) {
+  put(connect(), 12, megabyte);
+  ASSERT_EQ(ends(), (Ends{{"ok", 12}}));
+  w.process(3).lose_disk();
+  // As 64 MiB at 16 Mbit/s with the usual window, behind which PINGs wait.
+  slow_down(3, 30'000, {.window_bytes = 4096});
+  w.process(3).boot();
+  ASSERT_TRUE(w.world.run_until([this] { return w.process(3).has_whole_memory(); }, 12 * 40s));
+  EXPECT_EQ(w.process(3).node().recoveries().counters().records, 12u);
+  EXPECT_EQ(w.process(3).node().recoveries().counters().failures, 0u);
 }
 
 TEST_F(SlowLinks, AnAnswerThatOnlyTricklesLeavesTimeToAskAnotherNode) {

@@ -98,10 +98,12 @@ class Trio::Member final : public cluster::PeerSender, public cluster::RecoveryP
       answer(node.copies().on_round(request));
     });
   }
-  void ask(NodeId to, const cluster::CopyRequest& request,
-           Answered<cluster::CopyReply> done) override {
+  void ask(NodeId to, const cluster::CopyRequest& request, Answered<SharedBytes> done) override {
     call(to, std::move(done), [request](cluster::StoreNode& node, auto answer) {
-      node.copies().on_copy(request, std::move(answer));
+      node.copies().on_copy(request, [answer = std::move(answer)](Result<Bytes> body) mutable {
+        if (!body) return answer(std::unexpected(std::move(body.error())));
+        answer(SharedBytes(*std::move(body)));
+      });
     });
   }
   template <typename Reply>

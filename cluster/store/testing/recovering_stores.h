@@ -3,6 +3,7 @@
 #pragma once
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <optional>
 
 #include "cluster/store/range_recovery.h"
@@ -85,11 +86,19 @@ class RecoveringStores : private PeerSender, public RecoveryPeers {
         [&](auto done) { store(id).replica().handle({1, range_, key, std::move(body)}, done); });
   }
 
+  /// Once, and all of the range.
+  std::optional<RangeRecovery::Failure> recover(RecoveryCounters& counters) {
+    RangeRecovery recovery(store(1), *this, executor_, members_[0]->engine, range_, std::nullopt,
+                           counters, {});
+    return await<std::optional<RangeRecovery::Failure>>([&](auto done) { recovery.start(done); });
+  }
+
   storage::TestExecutor executor_;
   const Ring ring_;
   const RangeToken range_ = ring_.end_of(ring_.range_of(0));
   std::vector<std::unique_ptr<Member>> members_;
-  std::vector<CopyRequest> copy_requests_;  // all that were made
+  std::vector<CopyRequest> copy_requests_;          // all that were made
+  std::function<void(Bytes& body)> change_copies_;  // on their way
 
  private:
   // Only the first node asks anything.
@@ -106,17 +115,17 @@ class RecoveringStores : private PeerSender, public RecoveryPeers {
     });
   }
   // As bytes, for the limits of what is decoded.
-  void ask(NodeId to, const CopyRequest& request, Answered<CopyReply> done) override {
+  void ask(NodeId to, const CopyRequest& request, Answered<SharedBytes> done) override {
     copy_requests_.push_back(request);
     executor_.post([=, this, done = std::move(done)]() mutable {
       auto asked = decode_copy_request(encoded(request));
       if (!asked) return done(std::unexpected(asked.error()));
       store(to).copies().on_copy(*asked,
-                                 [this, done = std::move(done)](Result<CopyReply> reply) mutable {
-                                   if (!reply) return done(std::move(reply));
-                                   const Bytes answer = encoded(*reply);
-                                   EXPECT_LE(answer.size(), copy_reply_bytes_max(value_bytes_));
-                                   done(decode_copy_reply(answer));
+                                 [this, done = std::move(done)](Result<Bytes> body) mutable {
+                                   if (!body) return done(std::unexpected(body.error()));
+                                   EXPECT_LE(body->size(), copy_reply_bytes_max(value_bytes_));
+                                   if (change_copies_) change_copies_(*body);
+                                   done(SharedBytes(*std::move(body)));
                                  });
     });
   }
