@@ -22,7 +22,8 @@ LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 3
          Load("put", 1_000_000, 1, 16), Load("put", 1_000_000, 1, 200),
          Load("put", 1_000_000, 24, 8), Load("overwrite", 1_000_000, 1, 200, keys=200),
          Load("put", 16_000_000, 8, 1),
-         Load("get", 200_000, 1, 500, keys=40), Load("get", 1_000_000, 1, 200, keys=40)]
+         Load("get", 200_000, 1, 500, keys=40), Load("get", 1_000_000, 1, 200, keys=40),
+         Load("ycsb-f", 16_000, 1, 50, keys=10_000), Load("ycsb-f", 1_000_000, 1, 4, keys=200)]
 
 
 def measure(greyctl, load):
@@ -33,7 +34,8 @@ def measure(greyctl, load):
         if load.keys:
             subprocess.run([*bench, "--workload", "get", "--warm-up", "0", "--duration", "1s"],
                            stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
-        command = [*bench, "--skip-load", "--workload", "get" if load.name == "get" else "put",
+        workload = "put" if load.name == "overwrite" else load.name
+        command = [*bench, "--skip-load", "--workload", workload,
                    "--outstanding", str(load.outstanding), "--duration", "5s"]
         clients = [subprocess.Popen([*command, "--seed", str(i + 1)], stdout=subprocess.PIPE)
                    for i in range(load.clients)]

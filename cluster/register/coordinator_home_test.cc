@@ -318,6 +318,31 @@ TEST_F(CoordinatorHome, ACasOnAnUnknownKeyReadsUnderThePromise) {
   EXPECT_TRUE(cluster_.result(cas).fast_path);
 }
 
+TEST_F(CoordinatorHome, ACasThatComparesNoBytesReadsNone) {
+  const OperationHandle put = cluster_.start(outsider, ScriptedCluster::put(1, "1"));
+  cluster_.run_to_end(put, {1, 2});
+  const OperationId version = cluster_.result(put).record.operation;
+  home().note_range_round(range, 5);
+  std::uint64_t id = 1;
+  const auto swap = [&](Expectation::Kind kind, OperationId expected) {
+    OperationRequest request = ScriptedCluster::cas(++id, std::nullopt, "2");
+    request.expected = {kind, {}, expected};
+    const OperationHandle cas = cluster_.start(1, std::move(request));
+    if (!home().is_home(range)) cluster_.exchange_range(1, {1, 2, 3});
+    for (const NodeId replica : {1, 2, 3}) {
+      EXPECT_FALSE(std::get<ReadRequest>(cluster_.latest(cas, replica).request.body).want_value);
+    }
+    cluster_.run_to_end(cas, {1, 2});
+    return cluster_.result(cas);
+  };
+  for (const auto kind : {Expectation::Kind::absent, Expectation::Kind::version}) {
+    const OperationResult failed = swap(kind, {});
+    EXPECT_EQ(failed.error, ErrorCode::precondition_failed);
+    EXPECT_EQ(failed.record.operation, version);
+  }
+  EXPECT_TRUE(swap(Expectation::Kind::version, version).fast_path);
+}
+
 // ---- losing it --------------------------------------------------------------------------------
 
 TEST_F(CoordinatorHome, AForeignPromiseInAnyAnswerEndsIt) {

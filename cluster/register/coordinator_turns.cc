@@ -157,6 +157,7 @@ void Coordinator::fail_mismatched(Line& line, const OperationResult& shown, Mono
     const bool was_waiting = running.number <= line.started_before_turn ||
                              options_.bugs.has(PlantedBug::fails_by_earlier_round);
     if (request.kind != OperationKind::cas || !was_waiting) return;
+    if (request.expected.needs_value() && shown.value_unread) return;
     if (request.expected.matches(shown.record)) return;
     end_in_line(line.writes, ErrorCode::precondition_failed, shown.record, now);
   }
@@ -172,6 +173,7 @@ void Coordinator::end_in_line(std::list<OperationHandle>& part, ErrorCode error,
   OperationResult result;
   result.error = error;
   result.record = record;
+  result.value_unread = error == ErrorCode::precondition_failed;
   result.round_seen = running.home.round_seen;
   end(handle, std::move(result), now);
 }

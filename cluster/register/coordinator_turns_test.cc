@@ -381,6 +381,15 @@ TEST_F(Mismatches, ThoseThatCameAfterAWriteWasSentShareOneRead) {
   EXPECT_EQ(counters(home).read_rounds, 1u);
 }
 
+// Found by `grey-sim --seed 113 --profile contention`.
+TEST_F(Mismatches, BytesThatWereNotReadAreNotCompared) {
+  const OperationHandle create = cluster_.start(home, ScriptedCluster::cas(3, std::nullopt, "3"));
+  const Handles swap = start_swaps("2", 4, 4);
+  run(swap);
+  EXPECT_EQ(cluster_.error(create), ErrorCode::precondition_failed);
+  EXPECT_EQ(cluster_.error(swap[0]), ErrorCode::ok);
+}
+
 TEST_F(Mismatches, WhatWasTrueBeforeACasCameDoesNotFailIt) {
   const Handles early = start_swaps("2", 3, 4);
   end_the_one_ahead();

@@ -75,7 +75,9 @@ Step Operation::begin_home_read(const Ballot& home) {
   note_round(home.round);
   fast_ = true;
   Step step = enter(Phase::home_reading, Step::Kind::read);
-  step.want_values = true;
+  // This round copies no record: whatever has to be chosen again is found anew by a PREPARE.
+  step.want_values = request_.expected.needs_value();
+  step.no_values = !step.want_values;
   return step;
 }
 
@@ -180,7 +182,8 @@ OperationResult Operation::take_result() {
           .round_seen = round_seen_,
           .home_ballot = {},
           .fast_path = fast_ && applied,
-          .expiry = wrote_expiry_};
+          .expiry = wrote_expiry_,
+          .value_unread = ended_in_ == Phase::home_reading && !request_.expected.needs_value()};
 }
 
 Step Operation::answer_get(const Record& record) {

@@ -42,6 +42,8 @@ struct Expectation {
   OperationId version;  // kind version: written by this operation
 
   bool matches(const Record& record) const noexcept;
+  /// Else a record without its value's bytes will do for matches().
+  bool needs_value() const noexcept { return kind == Kind::value; }
 };
 
 struct OperationRequest {
@@ -77,6 +79,7 @@ struct OperationResult {
   /// An async write's answer that left early: proposed, and neither known to be chosen nor to be on
   /// any disk. It says nothing that another operation could rest on.
   bool early = false;
+  bool value_unread = false;  // of a CAS that has failed: `record` may lack its value's bytes
   /// If it ended as overloaded for want of room for a value: how large that was.
   std::uint32_t dropped_value_bytes = 0;
 };
