@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "cluster/listing/scan_messages.h"
+#include "cluster/node/encoded_answer.h"
 #include "cluster/node/peer_messages.h"
 #include "cluster/node/retry_after.h"
 #include "cluster/ring/token.h"
@@ -129,14 +130,7 @@ void ListService::on_scan_request(const rpc::IncomingRequest& request, rpc::Resp
     (void)responder.refuse(scan.error().code, scan.error().detail);
     return;
   }
-  router_.scan_names(*std::move(scan),
-                     [responder = std::move(responder)](const Result<Bytes>& answer) mutable {
-                       if (answer) {
-                         (void)responder.answer({*answer, {}});
-                       } else {
-                         (void)responder.refuse(answer.error().code, answer.error().detail);
-                       }
-                     });
+  router_.scan_names(*std::move(scan), answer_to(std::move(responder)));
 }
 
 // ---- listings ---------------------------------------------------------------------------------
@@ -184,7 +178,7 @@ void ListService::answer(const ListingResult& result, rpc::Responder& responder)
   if (result.continuation) reply.continuation = *result.continuation;
   Bytes body;
   encode(reply, body);
-  (void)responder.answer({body, {}});
+  answer_encoded(std::move(body), responder);
 }
 
 // Each node prefers the one after it, so that none is asked by all.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "cluster/node/encoded_answer.h"
 #include "cluster/node/peer_messages.h"
 #include "cluster/node/peer_refusal.h"
 #include "cluster/node/security_options.h"
@@ -337,19 +338,6 @@ void Node::carry_out(const rpc::IncomingRequest& request, rpc::Responder respond
     return explanations_.on_request(request, std::move(responder));
   }
   clients_.on_request(request, std::move(responder));
-}
-
-static ComparisonAnswers::Done answer_to(rpc::Responder responder) {
-  return [responder = std::move(responder)](Result<Bytes> body) mutable {
-    if (body) {
-      // A head is copied, and without one the body would be nil: so it is the first byte alone.
-      const SharedBytes whole(*std::move(body));
-      const ByteView head = whole.view().substr(0, 1);
-      (void)responder.answer({head, SharedBytes::keep(whole.view().substr(head.size()), whole)});
-    } else {
-      (void)responder.refuse(body.error().code, body.error().detail);
-    }
-  };
 }
 
 template <typename Request>
