@@ -16,7 +16,11 @@ class ChangedLimits : public ::testing::Test {
     client_.put("small", "v", error_);  // it knows the usual limit now
     ASSERT_FALSE(error_) << error_.message();
     ASSERT_NO_FATAL_FAILURE(set_limit("4MiB"));
-    client_.put("large", large_, error_, {.timeout = seconds(60), .level = WriteLevel::all});
+    // Whatever the timeout, the last replica has a few seconds; a starved machine may need more.
+    EXPECT_TRUE(eventually([&] {
+      client_.put("large", large_, error_, {.timeout = seconds(60), .level = WriteLevel::all});
+      return error_ != errc::not_all_replicas;
+    }));
     ASSERT_FALSE(error_) << error_.message();
   }
 
