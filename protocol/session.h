@@ -32,11 +32,12 @@ namespace grey::protocol {
 
 /// A message body: exactly one MessagePack value, encoded. To send a large binary without a copy,
 /// put it last: `head` then ends with its header (msgpack::Writer::bin_header) and `value` holds
-/// its bytes. An empty head means nil.
+/// its bytes. Or `value` has all of it. Nothing at all means nil.
 struct Body {
   ByteView head{};
   SharedBytes value{};
-  std::size_t size() const noexcept { return (head.empty() ? 1 : head.size()) + value.size(); }
+  bool is_nil() const noexcept { return head.empty() && value.empty(); }
+  std::size_t size() const noexcept { return is_nil() ? 1 : head.size() + value.size(); }
 };
 
 struct RequestOptions {

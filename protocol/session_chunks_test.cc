@@ -50,6 +50,18 @@ TEST(Chunks, LargeRequestsAndRepliesArriveWhole) {
   }
 }
 
+TEST(Chunks, ABodyMayBeSharedAsAWhole) {
+  for (const std::size_t size : {0u, 20'000u, 1u << 20}) {
+    SessionPair pair;
+    pair.handshake();
+    const Body body{.value = SharedBytes(LargeBody(size).whole())};
+    EXPECT_EQ(body.size(), body.value.size());
+    ASSERT_TRUE(pair.initiator.session.send_oneway({.method = 9}, body, pair.at).has_value());
+    pair.run();
+    EXPECT_TRUE(pair.acceptor.events.oneways.at(0).body == body.value.view()) << size;
+  }
+}
+
 TEST(Chunks, WorkEncryptedAndCompressed) {
   auto initiator = example_config(SessionRole::initiator);
   auto acceptor = example_config(SessionRole::acceptor);

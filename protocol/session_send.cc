@@ -13,7 +13,7 @@ constexpr char nil_body = static_cast<char>(0xc0);
 // A message in pieces: the encoded head, the body's encoded bytes, and the value at its end.
 EnvelopePieces pieces_of(const char* head, const char* head_end, const Body& body) {
   EnvelopePieces pieces{.head = {head, static_cast<std::size_t>(head_end - head)},
-                        .body = body.head.empty() ? ByteView(&nil_body, 1) : body.head};
+                        .body = body.is_nil() ? ByteView(&nil_body, 1) : body.head};
   pieces.value = &body.value;
   pieces.value_bytes = body.value.size();
   return pieces;

@@ -55,6 +55,8 @@ struct Reply {
   const SharedBytes* chunked = nullptr;
 
   bool ok() const noexcept { return code == ErrorCode::ok; }
+  /// For SharedBytes::keep() of the body or of a part.
+  SharedBytes owner() const { return chunked != nullptr ? *chunked : SharedBytes(); }
   Error error() const { return {code, std::string(detail)}; }
 };
 

@@ -238,8 +238,7 @@ void SimulatedNode::answer(const cluster::RoundRequest& request, const Reply& re
 template <typename Reply>
 void SimulatedNode::answer(const cluster::CopyRequest& request, Reply reply) {
   node_->copies().on_copy(request, [reply = std::move(reply)](Result<Bytes> body) mutable {
-    if (!body) return reply(std::unexpected(std::move(body.error())));
-    reply(SharedBytes(*std::move(body)));
+    reply(Result<SharedBytes>(std::move(body)));
   });
 }
 

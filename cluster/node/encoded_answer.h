@@ -12,10 +12,7 @@ inline void answer_encoded(Result<Bytes> body, rpc::Responder& responder) {
     (void)responder.refuse(body.error().code, body.error().detail);
     return;
   }
-  // A head is copied, and without one the body would be nil: so it is the first byte alone.
-  const SharedBytes whole(*std::move(body));
-  const ByteView head = whole.view().substr(0, 1);
-  (void)responder.answer({head, SharedBytes::keep(whole.view().substr(head.size()), whole)});
+  (void)responder.answer({.value = SharedBytes(*std::move(body))});
 }
 
 /// The same as a callback.

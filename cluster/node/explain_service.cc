@@ -75,8 +75,7 @@ void ExplainService::ask(std::uint64_t id, std::size_t replica, NodeId node,
                 if (alive.expired()) return;
                 tell(id, [&](KeyExplanation& to) {
                   if (!reply.ok()) return to.on_silence(replica, reply.error());
-                  auto decoded = decode_peer_reply(
-                      reply.body, reply.chunked != nullptr ? *reply.chunked : SharedBytes());
+                  auto decoded = decode_peer_reply(reply.body, reply.owner());
                   if (!decoded) return to.on_silence(replica, std::move(decoded.error()));
                   to.on_reply(replica, *std::move(decoded));
                 });

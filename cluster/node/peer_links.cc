@@ -243,8 +243,7 @@ void PeerLinks::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
     return on_answer(pending.to, pending.id, reply.answered ? &refusal : nullptr);
   }
   if (pending.id.for_repair && !pending.id.for_range) *repair_bytes_ += reply.body.size();
-  const auto decoded =
-      decode_peer_reply(reply.body, reply.chunked == nullptr ? SharedBytes() : *reply.chunked);
+  const auto decoded = decode_peer_reply(reply.body, reply.owner());
   on_answer(pending.to, pending.id, decoded ? &*decoded : nullptr);
 }
 

@@ -29,8 +29,7 @@ void RecoveryCalls::call(NodeId to, std::uint32_t method, const Bytes& body,
                                    "that again, or remove the key"));
                 }
                 if (!reply.ok()) return done(fail(reply.code));
-                done(SharedBytes::keep(reply.body,
-                                       reply.chunked != nullptr ? *reply.chunked : SharedBytes()));
+                done(SharedBytes::keep(reply.body, reply.owner()));
               });
 }
 

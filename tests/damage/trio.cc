@@ -101,8 +101,7 @@ class Trio::Member final : public cluster::PeerSender, public cluster::RecoveryP
   void ask(NodeId to, const cluster::CopyRequest& request, Answered<SharedBytes> done) override {
     call(to, std::move(done), [request](cluster::StoreNode& node, auto answer) {
       node.copies().on_copy(request, [answer = std::move(answer)](Result<Bytes> body) mutable {
-        if (!body) return answer(std::unexpected(std::move(body.error())));
-        answer(SharedBytes(*std::move(body)));
+        answer(Result<SharedBytes>(std::move(body)));
       });
     });
   }
