@@ -6,18 +6,6 @@
 
 namespace grey::cluster {
 
-bool Expectation::matches(const Record& record) const noexcept {
-  switch (kind) {
-    case Kind::absent:
-      return !record.has_value();
-    case Kind::value:
-      return record.has_value() && record.value.view() == value.view();
-    case Kind::version:
-      return record.has_value() && record.operation == version;
-  }
-  return false;
-}
-
 Operation::Operation(OperationRequest&& request, std::uint64_t round_seen, BallotSource& ballots,
                      PlantedBugs bugs)
     : request_(std::move(request)), ballots_(&ballots), bugs_(bugs), round_seen_(round_seen) {

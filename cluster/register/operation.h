@@ -14,6 +14,7 @@
 #include "base/prefetch.h"
 #include "cluster/register/agreement.h"
 #include "cluster/register/ballot.h"
+#include "cluster/register/expectation.h"
 #include "cluster/register/messages.h"
 #include "cluster/register/operation_stages.h"
 #include "cluster/register/planted_bug.h"
@@ -33,18 +34,6 @@ enum class OperationKind : std::uint8_t { get, put, remove, cas, resolve };
 constexpr bool is_write(OperationKind kind) noexcept {
   return kind == OperationKind::put || kind == OperationKind::remove || kind == OperationKind::cas;
 }
-
-/// What a CAS expects to find.
-struct Expectation {
-  enum class Kind : std::uint8_t { absent, value, version };
-  Kind kind = Kind::absent;
-  SharedBytes value;    // kind value: these bytes
-  OperationId version;  // kind version: written by this operation
-
-  bool matches(const Record& record) const noexcept;
-  /// Else a record without its value's bytes will do for matches().
-  bool needs_value() const noexcept { return kind == Kind::value; }
-};
 
 struct OperationRequest {
   OperationKind kind = OperationKind::get;
