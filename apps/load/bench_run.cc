@@ -10,7 +10,9 @@ namespace grey::load {
 
 namespace {
 
-constexpr std::size_t load_outstanding = 64;
+constexpr std::size_t load_outstanding_max = 64;
+// More would only wait in the client, until they are refused or out of time.
+constexpr std::size_t load_bytes_max = 16u << 20;
 // How long after the end what was due before it may still be sent, if the generator was held up.
 constexpr Duration send_grace = std::chrono::seconds(1);
 constexpr Duration progress_interval = std::chrono::milliseconds(200);
@@ -46,7 +48,10 @@ std::optional<LoadFailure> BenchRun::load() {
     std::string value;
     {
       std::unique_lock lock(mutex_);
-      changed_.wait(lock, [&] { return under_way_ < load_outstanding; });
+      changed_.wait(lock, [&] {
+        return under_way_ < load_outstanding_max &&
+               under_way_ * options_.value_bytes < load_bytes_max;
+      });
       if (failure) break;
       ++under_way_;
       value = values_.next();

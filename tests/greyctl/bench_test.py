@@ -96,6 +96,11 @@ class Bench(ClusterCase):
         for part in ("p99.99", "throughput", "closed loop"):
             self.assertIn(part, text)
 
+    def test_more_is_loaded_than_a_client_holds_at_once(self):
+        self.expect(OK, "bench", "--workload", "get", "--prefix", "large/", "--keys", "20",
+                    "--value-bytes", "16000000", "--outstanding", "1", "--duration", "10ms",
+                    "--warm-up", "0")
+
     def test_the_check_finds_faults(self):
         told = self.expect(OK, "bench", "--workload", "get", *SHORT, "-o", "json").json
         told["schema"] = "grey/bench/9"
