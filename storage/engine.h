@@ -11,6 +11,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <span>
@@ -78,15 +79,24 @@ struct Peeked {
   std::optional<Bytes> value = {};
 };
 
+/// As a bound on what is read of a value: none.
+inline constexpr std::size_t whole_value = std::numeric_limits<std::size_t>::max();
+
 /// The engine's data inside a job, on a thread of the engine's. Each call sees all commits whose
 /// completion was delivered before the job was handed over, and possibly later ones.
 class BlockingReader {
  public:
   virtual ~BlockingReader() = default;
   /// As Engine::get() and Engine::scan(), without a snapshot.
-  virtual Result<std::optional<Bytes>> get(ByteView key) = 0;
-  virtual Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
-                                std::size_t bytes_max) = 0;
+  Result<std::optional<Bytes>> get(ByteView key) { return get_beginning(key, whole_value); }
+  Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
+                        std::size_t bytes_max) {
+    return scan_beginnings(first, last, entries_max, bytes_max, whole_value);
+  }
+  /// The same as if every value ended after `value_bytes_max`. The rest of a large one is not read.
+  virtual Result<std::optional<Bytes>> get_beginning(ByteView key, std::size_t value_bytes_max) = 0;
+  virtual Result<ScanPage> scan_beginnings(ByteView first, ByteView last, std::size_t entries_max,
+                                           std::size_t bytes_max, std::size_t value_bytes_max) = 0;
   /// What get() would find for each of `keys`, in their order, for less than that many gets cost.
   /// Leaves unknown what would hold up the others: values of more than `value_bytes_max`, what has
   /// to be waited for, and whatever cannot be read.

@@ -204,19 +204,20 @@ class MemoryEngine::JobReader final : public BlockingReader {
  public:
   JobReader(MemoryDisk& disk, MemoryDisk::Sequence at, EngineCounters& counters)
       : disk_(disk), at_(at), counters_(counters) {}
-  Result<std::optional<Bytes>> get(ByteView key) override {
+  Result<std::optional<Bytes>> get_beginning(ByteView key, std::size_t value_bytes_max) override {
     ++counters_.gets;
     if (fails()) return fail(ErrorCode::storage_io, "simulated EIO");
     const Bytes* found = disk_.map_.find(Bytes(key), at_);
     if (found == nullptr) return std::nullopt;
-    Bytes value = *found;
+    Bytes value = found->substr(0, value_bytes_max);
     disk_.maybe_rot(value);
     return value;
   }
-  Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
-                        std::size_t bytes_max) override {
+  Result<ScanPage> scan_beginnings(ByteView first, ByteView last, std::size_t entries_max,
+                                   std::size_t bytes_max, std::size_t value_bytes_max) override {
     if (fails()) return fail(ErrorCode::storage_io, "simulated EIO");
-    ScanPage page = disk_.map_.scan(Bytes(first), Bytes(last), entries_max, bytes_max, at_);
+    ScanPage page =
+        disk_.map_.scan(Bytes(first), Bytes(last), entries_max, bytes_max, at_, value_bytes_max);
     for (auto& entry : page.entries) disk_.maybe_rot(entry.value);
     return page;
   }

@@ -76,22 +76,23 @@ const Bytes* VersionedMap::find(ByteView key, Sequence at) const {
 }
 
 ScanPage VersionedMap::scan(ByteView first, ByteView last, std::size_t entries_max,
-                            std::size_t bytes_max, Sequence at) const {
+                            std::size_t bytes_max, Sequence at, std::size_t value_bytes_max) const {
   ScanPage page;
   std::size_t bytes = 0;
   for (auto where = map_.lower_bound(first); where != map_.end(); ++where) {
     const auto& [key, versions] = *where;
     if (!last.empty() && key >= last) break;
-    const Bytes* value = visible(versions, at);
-    if (value == nullptr) continue;
+    const Bytes* whole = visible(versions, at);
+    if (whole == nullptr) continue;
+    const ByteView value = ByteView(*whole).substr(0, value_bytes_max);
     const bool full =
-        page.entries.size() >= entries_max || bytes + key.size() + value->size() > bytes_max;
+        page.entries.size() >= entries_max || bytes + key.size() + value.size() > bytes_max;
     if (full && !page.entries.empty()) {
       page.more = true;
       break;
     }
-    bytes += key.size() + value->size();
-    page.entries.push_back({key, *value});
+    bytes += key.size() + value.size();
+    page.entries.push_back({key, Bytes(value)});
   }
   return page;
 }

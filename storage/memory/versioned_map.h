@@ -35,9 +35,9 @@ class VersionedMap {
 
   /// The value of `key` at `at`; null if it has none. Valid until the map changes.
   const Bytes* find(ByteView key, Sequence at) const;
-  /// The entries of [first, last) at `at`; the limits are those of Engine::scan.
+  /// The entries of [first, last) at `at`; the limits are those of BlockingReader::scan_beginnings.
   ScanPage scan(ByteView first, ByteView last, std::size_t entries_max, std::size_t bytes_max,
-                Sequence at) const;
+                Sequence at, std::size_t value_bytes_max = whole_value) const;
   /// The newest value of `key`, to be damaged in place.
   Bytes* find_newest_to_damage(ByteView key);
 

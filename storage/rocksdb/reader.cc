@@ -1,5 +1,7 @@
 #include "storage/rocksdb/reader.h"
 
+#include <algorithm>
+
 #include "storage/rocksdb/memtable.h"
 #include "storage/rocksdb/status.h"
 #include "storage/rocksdb/stored_value.h"
@@ -15,7 +17,7 @@ Peeked peeked_of(const rocksdb::Status& found, ByteView stored, std::size_t valu
 
 }  // namespace
 
-Result<std::optional<Bytes>> Reader::get(ByteView key) {
+Result<std::optional<Bytes>> Reader::get_beginning(ByteView key, std::size_t value_bytes_max) {
   ++gets_;
   if (!make_readable(key)) return std::unexpected(readable_.error());
   const ValueFiles::Lease files = from_.values.lease();
@@ -23,11 +25,11 @@ Result<std::optional<Bytes>> Reader::get(ByteView key) {
   const auto status = from_.database.Get(options(), key, &stored);
   if (status.IsNotFound()) return std::nullopt;
   if (!status.ok()) return failed(status, "get");
-  return from_.values.read(std::move(stored));
+  return from_.values.read(std::move(stored), value_bytes_max);
 }
 
-Result<ScanPage> Reader::scan(ByteView first, ByteView last, std::size_t entries_max,
-                              std::size_t bytes_max) {
+Result<ScanPage> Reader::scan_beginnings(ByteView first, ByteView last, std::size_t entries_max,
+                                         std::size_t bytes_max, std::size_t value_bytes_max) {
   if (!make_readable(std::nullopt)) return std::unexpected(readable_.error());
   auto bounded = options();
   const rocksdb::Slice bound(last);
@@ -39,14 +41,15 @@ Result<ScanPage> Reader::scan(ByteView first, ByteView last, std::size_t entries
   std::size_t bytes = 0;
   for (entry->Seek(first); entry->Valid(); entry->Next()) {
     const ByteView stored = entry->value().ToStringView();
-    const std::size_t size = entry->key().size() + value_bytes_of(stored);
+    const std::size_t size =
+        entry->key().size() + std::min(value_bytes_of(stored), value_bytes_max);
     const bool full = page.entries.size() >= entries_max || bytes + size > bytes_max;
     if (full && !page.entries.empty()) {
       page.more = true;
       break;
     }
     bytes += size;
-    auto value = from_.values.read(Bytes(stored));
+    auto value = from_.values.read(Bytes(stored), value_bytes_max);
     if (!value) return std::unexpected(std::move(value.error()));
     page.entries.push_back({entry->key().ToString(), *std::move(value)});
   }

@@ -41,9 +41,9 @@ class Reader final : public BlockingReader {
   /// `snapshot` may be null.
   Reader(const ReadSource& from, SnapshotPointer snapshot)
       : from_(from), snapshot_(std::move(snapshot)) {}
-  Result<std::optional<Bytes>> get(ByteView key) override;
-  Result<ScanPage> scan(ByteView first, ByteView last, std::size_t entries_max,
-                        std::size_t bytes_max) override;
+  Result<std::optional<Bytes>> get_beginning(ByteView key, std::size_t value_bytes_max) override;
+  Result<ScanPage> scan_beginnings(ByteView first, ByteView last, std::size_t entries_max,
+                                   std::size_t bytes_max, std::size_t value_bytes_max) override;
   std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override;
   /// Fails if RocksDB has refused something that was to be read.
   const Status& readable() const noexcept { return readable_; }

@@ -10,7 +10,6 @@ namespace {
 constexpr char tag_value = 'v';
 constexpr char tag_file = 'f';
 constexpr char tag_journal = 'j';
-constexpr std::size_t head_bytes = value_mark.size() + 1;
 
 template <std::size_t count>
 Bytes store_numbers(char tag, const std::array<std::uint64_t, count>& numbers) {
@@ -23,11 +22,11 @@ Bytes store_numbers(char tag, const std::array<std::uint64_t, count>& numbers) {
 template <std::size_t count>
 std::optional<std::array<std::uint64_t, count>> numbers_in(ByteView stored, char tag) noexcept {
   std::array<std::uint64_t, count> numbers;
-  if (stored.size() != head_bytes + sizeof numbers || !is_marked(stored) ||
+  if (stored.size() != marked_head_bytes + sizeof numbers || !is_marked(stored) ||
       stored[value_mark.size()] != tag) {
     return std::nullopt;
   }
-  const char* at = stored.data() + head_bytes;
+  const char* at = stored.data() + marked_head_bytes;
   for (std::uint64_t& number : numbers) {
     number = load_be<std::uint64_t>(at);
     at += sizeof number;
@@ -64,7 +63,8 @@ std::optional<JournalReference> journal_reference_in(ByteView stored) noexcept {
 }
 
 ByteView value_in(ByteView stored) noexcept {
-  return is_marked(stored) && stored.size() >= head_bytes ? stored.substr(head_bytes) : stored;
+  return is_marked(stored) && stored.size() >= marked_head_bytes ? stored.substr(marked_head_bytes)
+                                                                 : stored;
 }
 
 std::size_t value_bytes_of(ByteView stored) noexcept {

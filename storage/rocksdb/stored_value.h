@@ -26,6 +26,8 @@ struct JournalReference {
 };
 
 inline constexpr ByteView value_mark{"\xf7\0grey\0\xf7", 8};
+/// The mark, and a byte that says what follows.
+inline constexpr std::size_t marked_head_bytes = value_mark.size() + 1;
 
 /// Whether `bytes`, given or stored, begin with the mark. Nearly nothing does.
 inline bool is_marked(ByteView bytes) noexcept { return bytes.starts_with(value_mark); }

@@ -137,15 +137,23 @@ ValueFiles::Lease ValueFiles::lease() const {
   return era_;
 }
 
-Result<Bytes> ValueFiles::read(Bytes stored) const {
-  if (!is_marked(stored)) return stored;
-  if (const auto reference = reference_in(stored)) return read_file(*reference);
-  if (const auto reference = journal_reference_in(stored)) {
+Result<Bytes> ValueFiles::read(Bytes stored, std::size_t bytes_max) const {
+  if (auto reference = reference_in(stored)) {
+    reference->value_bytes = std::min(reference->value_bytes, bytes_max);
+    return read_file(*reference);
+  }
+  if (auto reference = journal_reference_in(stored)) {
+    // What the journal has may begin with a mark, which is none of the value's bytes.
+    if (bytes_max < reference->value_bytes) {
+      reference->value_bytes = std::min(reference->value_bytes, marked_head_bytes + bytes_max);
+    }
     auto kept = read_kept_value(*files_, database_.GetName(), *reference);
-    if (!kept || !is_marked(*kept)) return kept;
+    if (!kept) return kept;
     stored = *std::move(kept);
   }
-  return Bytes(value_in(stored));
+  const ByteView value = value_in(stored).substr(0, bytes_max);
+  if (value.size() == stored.size()) return stored;
+  return Bytes(value);
 }
 
 Result<Bytes> ValueFiles::read_file(const FileReference& reference) const {

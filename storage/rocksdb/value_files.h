@@ -51,7 +51,8 @@ class ValueFiles {
   std::weak_ptr<const void> end_era();
 
   /// The value that is stored as `stored`, wherever it is, read under a lease from before that was.
-  Result<Bytes> read(Bytes stored) const;
+  /// Of a longer one the first `bytes_max`.
+  Result<Bytes> read(Bytes stored, std::size_t bytes_max) const;
 
   /// Called before each slice of a file, with the time that the one before took: says how many
   /// bytes it may have, and may rest before.

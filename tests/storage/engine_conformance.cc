@@ -202,6 +202,37 @@ TEST_P(EngineConformance, AJobReadsWhatWasCommittedBefore) {
   EXPECT_EQ(joined, Result<Bytes>("more:5,6,7,absent"));
 }
 
+TEST_P(EngineConformance, BeginningsAreAsIfTheValuesEndedThere) {
+  Random random(1);
+  std::vector<KeyValue> all;
+  for (const std::size_t size : {0u, 20u, 5000u, 300'000u}) {
+    for (const Bytes& front : {Bytes(), Bytes("\xf7\0grey\0\xf7", 8)}) {
+      const KeyValue& entry = all.emplace_back(key_of(static_cast<int>(all.size())),
+                                               front + random_bytes(random, size));
+      ASSERT_TRUE(size > 5000 ? on().put_large(entry.key, [&] { return entry.value; })
+                              : on().put(entry.key, entry.value));
+    }
+  }
+  for (const std::size_t bytes_max : {0u, 1u, 8u, 9u, 20u, 4999u, 5000u, 5007u, 5008u, 400'000u}) {
+    std::vector<KeyValue> cut = all;
+    std::size_t page_bytes = 9;  // the escape of the marked value in RocksDB's journal counts
+    for (KeyValue& entry : cut) {
+      entry.value.resize(std::min(entry.value.size(), bytes_max));
+      page_bytes += entry.key.size() + entry.value.size();
+    }
+    ASSERT_TRUE(on().run([&](BlockingReader& reader) -> Result<Bytes> {
+      EXPECT_TRUE(reader.scan_beginnings("", "", 100, page_bytes, bytes_max).value().entries == cut)
+          << bytes_max;
+      for (const KeyValue& entry : cut) {
+        EXPECT_TRUE(reader.get_beginning(entry.key, bytes_max) == value(entry.value))
+            << entry.key << ", " << bytes_max;
+      }
+      EXPECT_EQ(reader.get_beginning("absent", bytes_max), absent);
+      return Bytes();
+    }));
+  }
+}
+
 TEST_P(EngineConformance, APeekTellsOfSmallValuesInTheOrderAsked) {
   WriteBatch batch;
   batch.put("small", "12345");

@@ -20,6 +20,33 @@ class ValueFilesTest : public RocksDbFixture {
   std::vector<std::string> files() const { return RocksDbFixture::files(".value"); }
 };
 
+// Also of one that has stayed in the journal.
+TEST_F(ValueFilesTest, ABeginningIsReadWithoutTheRest) {
+  put_large("a", 'a');
+  change("b", Bytes(1 << 20, 'b'));
+  const auto bytes_read_by_thread = [] {
+    std::string name;
+    std::uint64_t bytes = 0;
+    std::ifstream("/proc/thread-self/io") >> name >> bytes;
+    EXPECT_EQ(name, "rchar:");
+    return bytes;
+  };
+  bool is_done = false;
+  engine_->run(
+      [&](BlockingReader& reader) {
+        const std::uint64_t before = bytes_read_by_thread();
+        EXPECT_EQ(reader.get_beginning("a", 3).value(), "aaa");
+        EXPECT_EQ(reader.get_beginning("b", 3).value(), "bbb");
+        EXPECT_EQ(reader.scan_beginnings("a", "c", 9, 99, 3).value().entries.size(), 2u);
+        EXPECT_LT(bytes_read_by_thread() - before, 64u << 10);
+        EXPECT_TRUE(reader.get("b"));
+        EXPECT_GT(bytes_read_by_thread() - before, 1u << 20);
+        return Bytes();
+      },
+      [&](const Result<Bytes>&) { is_done = true; });
+  executor_.run_until([&] { return is_done; });
+}
+
 TEST_F(ValueFilesTest, GoWithTheirValues) {
   put_large("a", 'a');
   put_large("b", 'b');
