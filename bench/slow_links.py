@@ -62,15 +62,25 @@ def join(nodes, client):
 
 def rebuild(greyctl, directory, load):
     """As measure(), of a node that is given an empty disk."""
-    subprocess.run([*greyctl, "dev", "--data-dir", directory, "kill", "2"], check=True,
-                   capture_output=True, timeout=PATIENCE_S)
+    def run(*arguments):
+        ran = subprocess.run([*greyctl, *arguments], capture_output=True, text=True,
+                             timeout=PATIENCE_S, check=False)
+        if ran.returncode != 0:
+            sys.exit(f"slow_links: greyctl {arguments[0]}: {ran.stderr}")
+        return ran.stdout
+
+    run("dev", "--data-dir", directory, "kill", "2")
     began_s = time.monotonic()
     try:
-        subprocess.run([*greyctl, "rebuild", "2", "--data-dir", directory], check=True,
-                       capture_output=True, timeout=PATIENCE_S)
+        run("rebuild", "2", "--data-dir", directory)
     except subprocess.TimeoutExpired:
         return 0, {"unfinished": 1}
-    megabits = load.outstanding * load.value_bytes * 8 / 1e6 / (time.monotonic() - began_s)
+    took_s = time.monotonic() - began_s
+    counters = json.loads(run("status", "-o", "json"))["nodes"][1]["status"]["counters"]
+    all_bytes = load.outstanding * load.value_bytes
+    if counters["recovered_bytes"] < all_bytes:
+        return 0, {"incomplete": 1}
+    megabits = all_bytes * 8 / 1e6 / took_s
     return 100 * megabits / load.megabits, {}
 
 

@@ -112,5 +112,18 @@ TEST_F(DamagedCopies, GiveNoVoteAndTheirSenderIsNamed) {
   EXPECT_EQ(ask_replica(1, key, ReadRequest{}).record.ballot, in_round(1));
 }
 
+TEST_F(DamagedCopies, SoItIsWithAnAnswerThatCannotBeDecoded) {
+  boot(1, true);
+  RecoveryCounters counters;
+  for (const std::size_t bytes : {0, 10, 3 << 20}) {
+    change_copies_ = [bytes](Bytes& body) { body.assign(bytes, '\xc1'); };
+    const auto failure = recover(counters);
+    ASSERT_TRUE(failure) << bytes;
+    EXPECT_EQ(failure->error.code, ErrorCode::bad_envelope);
+    EXPECT_GT(failure->node, 1u);
+    EXPECT_NE(store(1).replica().memory_of(range_), RangeMemory::whole);
+  }
+}
+
 }  // namespace
 }  // namespace grey::cluster
