@@ -125,7 +125,7 @@ class Model {
     record.kind = cluster::RecordKind::value;
     record.ballot = {1, 1, 1, 1, ++puts_};
     record.operation = {{1, 1}, puts_};
-    return cluster::seal_large_record(name, key, record).first.joined();
+    return cluster::seal_in_parts(name, key, record).first.joined();
   }
 
   // The record and the name, as in a busy range (ADR 0033).

@@ -100,7 +100,7 @@ class NodeFill {
     record.operation = {{1, 1}, place.number + 1};
     const cluster::KeyName name = name_of(place.number, place.token);
     Bytes key = cluster::record_storage_key(name);
-    Bytes sealed = cluster::seal_large_record(name, key, record).first.joined();
+    Bytes sealed = cluster::seal_in_parts(name, key, record).first.joined();
     batch.put(key, std::move(sealed));
   }
 

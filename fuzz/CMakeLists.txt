@@ -20,7 +20,7 @@ grey_fuzz_target(frame_fuzz DEPS protocol)
 grey_fuzz_target(envelope_fuzz DEPS protocol)
 grey_fuzz_target(body_fuzz DEPS protocol cluster_ring cluster_register cluster_listing
   cluster_node)
-grey_fuzz_target(record_fuzz DEPS storage storage_data_directory cluster_register)
+grey_fuzz_target(record_fuzz DEPS storage storage_data_directory cluster_register cluster_store)
 grey_fuzz_target(journal_fuzz DEPS base storage)
 grey_fuzz_target(session_pair_fuzz DEPS protocol)
 grey_fuzz_target(tamper_fuzz DEPS protocol)

@@ -6,6 +6,7 @@
 #include "base/endian.h"
 #include "base/hash.h"
 #include "cluster/register/record_codec.h"
+#include "cluster/store/sealed_head.h"
 #include "fuzz/byte_source.h"
 #include "storage/data_directory/identity.h"
 #include "storage/record_frame.h"
@@ -56,6 +57,24 @@ void open_raw(ByteView key, ByteView stored) {
   } else {
     GREY_CHECK(opened.error().code == ErrorCode::storage_corrupt ||
                opened.error().code == ErrorCode::storage_newer_format);
+  }
+}
+
+// `inner` in two right frames, with a value behind it: refused, or just what seal_head() writes.
+void open_sealed_head(ByteView key, ByteView inner, std::size_t value_size) {
+  const Bytes value(value_size, 'v');
+  const Bytes frame = storage::seal_record(cluster::record_version_plain, key, inner);
+  for (const Bytes& payload : {Bytes(inner), static_cast<char>(frame.size()) + frame + value}) {
+    const Bytes stored = storage::seal_record(cluster::record_version_sealed_head, key, payload);
+    const auto head = cluster::open_head(key, stored);
+    const auto whole = cluster::open_whole(key, stored);
+    if (!whole) continue;
+    GREY_CHECK(head && whole->bytes.starts_with(head->bytes));
+    const ByteView rest = whole->bytes.substr(head->bytes.size());
+    GREY_CHECK(cluster::seal_head(key, head->version, head->bytes, rest).append(rest) == stored);
+    if (const auto record = cluster::decode_record_head(head->bytes, head->version)) {
+      GREY_CHECK(cluster::encode_record_head(*record).size() == head->bytes.size());
+    }
   }
 }
 
@@ -132,6 +151,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const ByteView rest = in.rest();
   open_raw(key, rest);
+  open_sealed_head(key, rest, value_size);
   decode_payload(what % 4 == 2 ? Bytes(rest) : with_value_hash(rest, value_size));
   return 0;
 }

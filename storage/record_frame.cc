@@ -54,12 +54,17 @@ Bytes seal_record(std::uint16_t version, ByteView key, ByteView payload) {
   return record;
 }
 
+std::uint16_t claimed_version(ByteView stored) noexcept {
+  if (stored.size() < record_frame_bytes) return 0;
+  return load_be<std::uint16_t>(stored.data() + version_offset);
+}
+
 Result<OpenedRecord> open_record(ByteView key, ByteView stored, std::uint16_t version_max) {
   if (stored.size() < record_frame_bytes) {
     return fail(ErrorCode::storage_corrupt,
                 shown(key) + ": " + std::to_string(stored.size()) + " bytes are too few");
   }
-  const auto version = load_be<std::uint16_t>(stored.data() + version_offset);
+  const std::uint16_t version = claimed_version(stored);
   const ByteView payload = stored.substr(record_frame_bytes);
   if (load_be<std::uint64_t>(stored.data()) != checksum(version, key, payload)) {
     return fail(ErrorCode::storage_corrupt, shown(key) + ": checksum mismatch");

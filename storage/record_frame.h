@@ -30,6 +30,9 @@ void seal_record_in_place(std::uint16_t version, ByteView key, Bytes& record);
 /// The same where the payload goes on in `rest`, which is stored behind `record`.
 void seal_record_in_place(std::uint16_t version, ByteView key, Bytes& record, ByteView rest);
 
+/// The version that `stored` names, unchecked; 0 if it is too short for that.
+std::uint16_t claimed_version(ByteView stored) noexcept;
+
 struct OpenedRecord {
   std::uint16_t version;
   ByteView payload;  // into the bytes that were opened

@@ -145,8 +145,8 @@ Bytes encode_record_head(const Record& record, std::size_t room) {
   return out;
 }
 
-Result<Record> decode_record(ByteView in, std::uint16_t version, const SharedBytes& whole) {
-  Record record;
+// Leaves the value in `in`.
+static Status take_head(ByteView& in, std::uint16_t version, Record& record, Hash128& hash) {
   std::uint8_t flags = 0;
   if (!take_be(in, flags)) return corrupt("record is empty");
   if ((flags & ~flags_known) != 0) return corrupt("record has flags of a newer version");
@@ -166,13 +166,32 @@ Result<Record> decode_record(ByteView in, std::uint16_t version, const SharedByt
   record.kind = RecordKind::tombstone;
   if ((flags & flag_value) != 0) {
     record.kind = RecordKind::value;
-    Hash128 hash;
     if (!take_be(in, hash.high) || !take_be(in, hash.low)) return corrupt("record has no hash");
-    if (xxh3_128(in) != hash) return corrupt("value does not match its hash");
-    record.value = SharedBytes::keep(in, whole);
   } else if (!in.empty()) {
     return corrupt("tombstone has a value");
   }
+  return {};
+}
+
+Result<Record> decode_record(ByteView in, std::uint16_t version, const SharedBytes& whole) {
+  Record record;
+  Hash128 hash;
+  if (Status taken = take_head(in, version, record, hash); !taken) {
+    return std::unexpected(std::move(taken.error()));
+  }
+  if (!record.has_value()) return record;
+  if (xxh3_128(in) != hash) return corrupt("value does not match its hash");
+  record.value = SharedBytes::keep(in, whole);
+  return record;
+}
+
+Result<Record> decode_record_head(ByteView in, std::uint16_t version) {
+  Record record;
+  Hash128 hash;
+  if (Status taken = take_head(in, version, record, hash); !taken) {
+    return std::unexpected(std::move(taken.error()));
+  }
+  if (!in.empty()) return corrupt("record's head is too long");
   return record;
 }
 

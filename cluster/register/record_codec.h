@@ -22,7 +22,9 @@ bool take_ballot(ByteView& in, Ballot& ballot);
 /// Versions of a record's payload: one that expires is of version 2, all others are of version 1.
 inline constexpr std::uint16_t record_version_plain = 1;
 inline constexpr std::uint16_t record_version_expiring = 2;
-inline constexpr std::uint16_t record_version_max = record_version_expiring;
+/// One of those two, wrapped (cluster/store/sealed_head.h): nothing here takes it.
+inline constexpr std::uint16_t record_version_sealed_head = 3;
+inline constexpr std::uint16_t record_version_max = record_version_sealed_head;
 inline std::uint16_t version_of(const Record& record) noexcept {
   return record.expires_at_ms == 0 ? record_version_plain : record_version_expiring;
 }
@@ -37,6 +39,8 @@ Bytes encode_record_head(const Record& record, std::size_t room = 0);
 /// Fails with storage_corrupt for anything that encode_record() does not write in that version.
 /// If `bytes` is a part of `whole`, a value that is most of that shares it.
 Result<Record> decode_record(ByteView bytes, std::uint16_t version, const SharedBytes& whole = {});
+/// The same of encode_record_head(): a value lacks its bytes.
+Result<Record> decode_record_head(ByteView bytes, std::uint16_t version);
 /// What an encoded record says in front of its value: everything but that, with the value's hash.
 /// Looks at nothing else, so it costs the same for any value.
 ByteView head_of_record(ByteView encoded, std::uint16_t version);

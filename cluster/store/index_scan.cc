@@ -9,7 +9,7 @@
 #include "base/prefetch.h"
 #include "cluster/register/record_codec.h"
 #include "cluster/ring/token.h"
-#include "storage/record_frame.h"
+#include "cluster/store/sealed_head.h"
 
 namespace grey::cluster {
 
@@ -20,6 +20,7 @@ constexpr std::size_t index_bytes_at_once = 256u << 10;
 constexpr std::size_t records_at_once = 64;
 constexpr std::size_t small_record_bytes =
     storage::record_frame_bytes + record_head_bytes_max + scan_limit::value_bytes_max;
+static_assert(scan_limit::value_bytes_max <= plain_value_bytes_max, "such values are read");
 
 /// The first string after all that begin with `prefix`. There is one: index keys begin with a
 /// letter.
@@ -31,12 +32,6 @@ Bytes end_of_prefix(Bytes prefix) {
 
 Bytes index_key(const Bytes& tenant, ByteView key) {
   return index_storage_key(KeyName::make(tenant, key, 0));
-}
-
-Result<Record> open(ByteView key, ByteView stored) {
-  const auto opened = storage::open_record(key, stored, record_version_max);
-  if (!opened) return std::unexpected(opened.error());
-  return decode_record(opened->payload, opened->version);
 }
 
 }  // namespace
@@ -131,10 +126,14 @@ Status IndexScan::read_records(storage::BlockingReader& reader) {
         next = 0;
       }
       Result<std::optional<Bytes>> stored = std::move(peeked[next].value);
-      if (!peeked[next].is_known) stored = reader.get(keys[next]);
+      if (!peeked[next].is_known) stored = read_to_head(reader, keys[next]);
       if (!stored) return std::unexpected(stored.error());
-      const Result<Record> record = *stored ? open(keys[next], **stored) : Record();
-      describe(names_[i], record ? &*record : nullptr);
+      if (*stored) {
+        describe_stored(names_[i], keys[next], **stored);
+      } else {
+        const Record absent;
+        describe(names_[i], &absent);
+      }
       ++next;
     }
     if (!pass(i)) break;
@@ -142,8 +141,19 @@ Status IndexScan::read_records(storage::BlockingReader& reader) {
   return {};
 }
 
+void IndexScan::describe_stored(Name& name, ByteView key, ByteView stored) {
+  used_.read_bytes += stored.size();
+  const auto opened = open_head(key, stored);
+  if (!opened) return describe(name, nullptr);
+  const auto record = opened->unread_value_bytes
+                          ? decode_record_head(opened->bytes, opened->version)
+                          : decode_record(opened->bytes, opened->version);
+  describe(name, record ? &*record : nullptr, opened->unread_value_bytes);
+}
+
 // Null: it has failed its checksum.
-void IndexScan::describe(Name& name, const Record* record) {
+void IndexScan::describe(Name& name, const Record* record,
+                         std::optional<std::uint64_t> unread_value_bytes) {
   name.is_known = true;
   --unknown_;
   if (record != nullptr && record->kind == RecordKind::absent) return;  // as if there were no name
@@ -154,10 +164,10 @@ void IndexScan::describe(Name& name, const Record* record) {
   entry.kind = record->has_value() ? NameKind::value : NameKind::tombstone;
   entry.ballot = record->ballot;
   entry.operation = record->operation;
-  entry.value_bytes = record->value.size();
+  entry.value_bytes = unread_value_bytes.value_or(record->value.size());
   entry.expires_at_ms = record->expires_at_ms;
   const bool is_small = record->has_value() && entry.value_bytes <= scan_limit::value_bytes_max;
-  if (name.is_supplied && is_small) entry.value = record->value.view();
+  if (name.is_supplied && is_small && !unread_value_bytes) entry.value = record->value.view();
 }
 
 // Counts what is known of the name. False if the next one might not fit: the page ends here then.
@@ -170,10 +180,10 @@ bool IndexScan::pass(std::size_t name) {
   const Name& next = names_[name + 1];
   const std::size_t next_bytes = scan_limit::name_overhead_bytes + next.key.key().size() +
                                  (next.is_supplied ? scan_limit::value_bytes_max : 0);
-  const std::size_t value_bytes_max =
-      request_.values_for != 0 ? scan_limit::bytes_max : scan_record_bytes_max;
-  if (used_.answer_bytes + next_bytes <= request_.bytes_max &&
-      used_.value_bytes < value_bytes_max) {
+  const bool has_values_enough =
+      request_.values_for != 0 && used_.value_bytes >= scan_limit::bytes_max;
+  if (used_.answer_bytes + next_bytes <= request_.bytes_max && !has_values_enough &&
+      used_.read_bytes < scan_record_bytes_max) {
     return true;
   }
   seen_to_ = names_[name].key.key();

@@ -15,8 +15,8 @@
 
 namespace grey::cluster {
 
-/// Records are read whole, because only so are their checksums known to be right. A page ends
-/// early once its values have this much; or, for a listing with values, what that has room for.
+/// A page ends early once so much has been read for it; and for a listing with values, where that
+/// has no room for more.
 inline constexpr std::size_t scan_record_bytes_max = 8u << 20;
 
 class IndexScan {
@@ -31,8 +31,8 @@ class IndexScan {
   void recall(Replica& replica);
 
   bool is_complete() const noexcept { return has_names_ && unknown_ == 0; }
-  /// How much a read() has been, in names; a KiB of values counts as one.
-  std::size_t effort() const noexcept { return names_.size() + (used_.value_bytes >> 10); }
+  /// How much a read() has been, in names; a KiB of records counts as one.
+  std::size_t effort() const noexcept { return names_.size() + (used_.read_bytes >> 10); }
   /// Once complete: the page that was asked for, which gets on by one name at least.
   NamePage take_page();
 
@@ -48,13 +48,16 @@ class IndexScan {
   struct Used {
     std::size_t answer_bytes = 0;
     std::size_t value_bytes = 0;
+    std::size_t read_bytes = 0;
   };
 
   Status read_names(storage::BlockingReader& reader);
   void add_name(ByteView key);
   void fetch_from(std::size_t name, const Replica& replica) const;
   Status read_records(storage::BlockingReader& reader);
-  void describe(Name& name, const Record* record);
+  void describe_stored(Name& name, ByteView key, ByteView stored);
+  void describe(Name& name, const Record* record,
+                std::optional<std::uint64_t> unread_value_bytes = {});
   bool pass(std::size_t name);
 
   const Ring& ring_;

@@ -38,10 +38,11 @@ class IndexScanTest : public ::testing::Test {
     record.kind = value ? RecordKind::value : RecordKind::tombstone;
     if (value) record.value = SharedBytes(*std::move(value));
     record.expires_at_ms = expires_at_ms;
-    Bytes stored = encode_record(record, storage::record_frame_bytes);
     const Bytes record_key = record_storage_key(name);
-    storage::seal_record_in_place(version_of(record), record_key, stored);
-    commit(record_key, std::move(stored));
+    commit(record_key,
+           is_earlier_program_
+               ? storage::seal_record(version_of(record), record_key, encode_record(record))
+               : seal_in_parts(name, record_key, record).first.joined());
     commit(index_storage_key(name), {});
   }
   void commit(Bytes key, Bytes value) {
@@ -85,6 +86,7 @@ class IndexScanTest : public ::testing::Test {
   storage::MemoryDisk disk_{Random(1)};
   storage::MemoryEngine engine_{disk_, executor_};
   std::uint64_t round_ = 0;
+  bool is_earlier_program_ = false;  // who writes: it seals no heads
 };
 
 using Keys = std::vector<Bytes>;
@@ -153,7 +155,22 @@ TEST_F(IndexScanTest, APageEndsAtItsBytesButHasAtLeastOneName) {
   EXPECT_TRUE(page.seen_to);
 }
 
+TEST_F(IndexScanTest, LargeValuesAreToldOfByTheirHeads) {
+  for (const char* key : {"a", "b", "c"}) write("t", key, Bytes(scan_record_bytes_max, 'v'), 77);
+  const NamePage page = scan({.tenant = "t"});
+  ASSERT_EQ(keys_of(page), (Keys{"a", "b", "c"}));
+  EXPECT_EQ(
+      page.entries[2],
+      (NameEntry{"c", NameKind::value, {1, 3, 1, 1, 1}, {{1, 1}, 3}, scan_record_bytes_max, 77}));
+}
+
+TEST_F(IndexScanTest, APageEndsEarlyAfterManyHeads) {
+  for (int i = 0; i < 300; ++i) write("t", std::to_string(i), Bytes(50'000, 'v'));
+  EXPECT_EQ(scan({.tenant = "t"}).entries.size(), 255u);
+}
+
 TEST_F(IndexScanTest, APageEndsEarlyAfterManyBytesOfRecords) {
+  is_earlier_program_ = true;
   for (const char* key : {"a", "b", "c", "d"})
     write("t", key, Bytes(scan_record_bytes_max / 2, 'v'));
   const NamePage page = scan({.tenant = "t"});

@@ -21,7 +21,7 @@ constexpr Duration rest_period = std::chrono::minutes(2);
 
 Result<bool> has_records(storage::BlockingReader& reader, const Span& span) {
   const auto [first, end] = record_storage_bounds(span.first, span.last);
-  const auto page = reader.scan(first, end, 1, 1);
+  const auto page = reader.scan_beginnings(first, end, 1, 1, 0);
   if (!page) return std::unexpected(page.error());
   return !page->entries.empty();
 }

@@ -2,9 +2,27 @@
 
 #include "cluster/register/record_codec.h"
 #include "cluster/repair/span.h"
+#include "cluster/store/sealed_head.h"
 #include "storage/record_frame.h"
 
 namespace grey::cluster {
+
+namespace {
+
+// Not by its head alone: votes rest on it (ADR 0046).
+Result<Ballot> accepted_in(ByteView key, ByteView stored) {
+  const auto opened = open_whole(key, stored);
+  if (!opened) return std::unexpected(opened.error());
+  return ballot_of_record(opened->bytes);
+}
+
+Result<Ballot> promised_in(ByteView key, ByteView stored) {
+  const auto opened = storage::open_record(key, stored, promise_version);
+  if (!opened) return std::unexpected(opened.error());
+  return decode_promise(opened->payload);
+}
+
+}  // namespace
 
 RangeSurvey::RangeSurvey(const Arc& range, const Ballot& range_promise)
     : range_promise_(range_promise) {
@@ -35,11 +53,7 @@ Status RangeSurvey::take(ByteView key, ByteView stored) {
   const bool is_record = key.starts_with(record_key_prefix);
   const auto name = is_record ? parse_record_storage_key(key) : parse_promise_storage_key(key);
   if (!name) return std::unexpected(name.error());
-  const auto opened =
-      storage::open_record(key, stored, is_record ? record_version_max : promise_version);
-  if (!opened) return std::unexpected(opened.error());
-  const auto ballot =
-      is_record ? ballot_of_record(opened->payload) : decode_promise(opened->payload);
+  const auto ballot = is_record ? accepted_in(key, stored) : promised_in(key, stored);
   if (!ballot) return std::unexpected(ballot.error());
   ballots_.note(name->token, *ballot, range_promise_);
   return {};

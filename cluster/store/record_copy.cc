@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cluster/register/record_codec.h"
+#include "cluster/store/stored_record.h"
 #include "storage/record_frame.h"
 
 namespace grey::cluster {
@@ -159,13 +160,11 @@ Result<CopiedPage> open_copies(ByteView body) {
   page.records.reserve(reply->records.size());
   for (CopiedRecord& copied : reply->records) {
     const SharedBytes stored(std::move(copied.stored));
-    const auto opened =
-        storage::open_record(record_storage_key(copied.key), stored.view(), record_version_max);
-    if (!opened) return std::unexpected(opened.error());
-    auto record = decode_record(opened->payload, opened->version, stored);
-    if (!record) return std::unexpected(std::move(record.error()));
-    page.records.push_back(
-        {{mark_of(stored.view()), std::move(copied.key)}, *std::move(record), stored.size()});
+    auto opened = open_stored(copied.key, stored.view(), stored);
+    if (!opened) return std::unexpected(std::move(opened.error()));
+    page.records.push_back({{mark_of(stored.view()), std::move(copied.key)},
+                            std::move(opened->record),
+                            stored.size()});
   }
   return page;
 }

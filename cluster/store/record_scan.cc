@@ -6,27 +6,26 @@
 #include <utility>
 
 #include "cluster/register/record_codec.h"
-#include "storage/record_frame.h"
+#include "cluster/store/sealed_head.h"
 
 namespace grey::cluster {
 
 namespace {
 
-// Values come along with what is wanted of them; a job must not keep one of the engine's threads,
-// or much memory, for long.
+// A job must not keep one of the engine's threads, or much memory, for long.
 constexpr std::size_t scan_bytes_max = 1u << 20;
 constexpr std::size_t page_bytes_max = 4u << 20;
 
 /// Adds the record if it is a value, or cannot be read.
 void list(ByteView key, const RecordPlace& place, ByteView stored, std::vector<ListedRecord>& out) {
-  const auto opened = storage::open_record(key, stored, record_version_max);
-  if (opened && is_tombstone(opened->payload)) return;
+  const auto opened = open_head(key, stored);
+  if (opened && is_tombstone(opened->bytes)) return;
   out.push_back(
-      {place, opened ? record_digest(place.name, opened->payload, opened->version) : Digest{}});
+      {place, opened ? record_digest(place.name, opened->bytes, opened->version) : Digest{}});
 }
 
-/// Shows `visit` the records of `span` in order, until it has had enough (false) or many bytes have
-/// been read. Returns the last one if there may be more.
+/// Shows `visit` the records of `span` in order, as open_head() takes them, until it has had enough
+/// (false) or many bytes have been read. Returns the last one if there may be more.
 template <typename Visit>
 Result<std::optional<RecordPlace>> visit_records(storage::BlockingReader& reader,
                                                  const RecordSpan& span, std::size_t entries_max,
@@ -40,19 +39,23 @@ Result<std::optional<RecordPlace>> visit_records(storage::BlockingReader& reader
   RecordPlace seen;
   std::size_t bytes = 0;
   while (true) {
-    const auto found = reader.scan(first, end, entries_max, scan_bytes_max);
+    auto found =
+        reader.scan_beginnings(first, end, entries_max, scan_bytes_max, record_beginning_bytes);
     if (!found) return std::unexpected(found.error());
-    for (const auto& [key, stored] : found->entries) {
+    for (auto& [key, beginning] : found->entries) {
       auto name = parse_record_storage_key(key);
       if (!name) continue;
+      if (bytes >= page_bytes_max) return seen;
+      const auto stored = read_to_head(reader, key, std::move(beginning));
+      if (!stored) return std::unexpected(stored.error());
+      if (!*stored) continue;
       seen = place_of(*name);
-      bytes += stored.size();
-      const Result<bool> more = visit(key, seen, stored);
+      bytes += (*stored)->size();
+      const Result<bool> more = visit(key, seen, **stored);
       if (!more) return std::unexpected(more.error());
       if (!*more) return seen;
     }
     if (!found->more || found->entries.empty()) return std::nullopt;
-    if (bytes >= page_bytes_max) return seen;
     first = found->entries.back().key + '\0';
   }
 }
@@ -102,13 +105,13 @@ static Result<StatePage> scan_states(storage::BlockingReader& reader, const Reco
   auto stopped = visit_records(
       reader, span, repair_limit::keys,
       [&](ByteView key, const RecordPlace& place, ByteView stored) -> Result<bool> {
-        const auto opened = storage::open_record(key, stored, record_version_max);
+        const auto opened = open_head(key, stored);
         if (!opened) return std::unexpected(opened.error());
-        const auto ballot = ballot_of_record(opened->payload);
+        const auto ballot = ballot_of_record(opened->bytes);
         if (!ballot) return std::unexpected(ballot.error());
         RecordState& state = page.records.emplace_back(place, RecordState::is_newer);
         if (*ballot <= fence) {
-          const Digest digest = record_digest(place.name, opened->payload, opened->version);
+          const Digest digest = record_digest(place.name, opened->bytes, opened->version);
           state.record = digest ? std::max(sum_word(digest), RecordState::word_min)
                                 : RecordState::is_tombstone;
         }

@@ -2,7 +2,6 @@
 #include "cluster/register/record_codec.h"
 #include "cluster/store/stored_record.h"
 #include "cluster/store/testing/replica_fixture.h"
-#include "storage/record_frame.h"
 
 namespace grey::cluster {
 namespace {
@@ -62,6 +61,17 @@ TEST_F(ReplicaLargeValues, AreReadFromTheEngineWhenTheyAreWanted) {
   EXPECT_EQ(answer(prepare("k", at(5))).record.value.view(), large_);
 }
 
+TEST_F(ReplicaLargeValues, OneThatIsNotInMemoryIsReadOnce) {
+  answer(accept("k", at(2), large_));
+  reboot();
+  run();
+  const std::uint64_t reads = disk_.counters().reads;
+  EXPECT_EQ(answer(read("k")).record.value.view(), large_);
+  EXPECT_EQ(disk_.counters().reads, reads + 1);
+  answer(read("k"));
+  EXPECT_EQ(disk_.counters().reads, reads + 2) << "it is not kept";
+}
+
 TEST_F(ReplicaLargeValues, AValueThatCannotBeReadTakesTheVoteForAMoment) {
   answer(accept("k", at(2), large_));
   const auto promised = prepare("k", at(5));
@@ -87,7 +97,7 @@ TEST_F(ReplicaLargeValues, LeaveRoomToSmallOnes) {
   EXPECT_TRUE(answer(accept("d", at(2), large_)).granted);
 }
 
-TEST(LargeRecord, IsSealedAsAnyOther) {
+TEST(LargeRecord, OpensAsAnyOther) {
   const KeyName name = testing::name_of("key");
   const Bytes key = record_storage_key(name);
   Record record = testing::value_at(testing::at(3), Bytes(100'000, 'v'));
@@ -95,8 +105,9 @@ TEST(LargeRecord, IsSealedAsAnyOther) {
     record.expires_at_ms = expires_at_ms;
     auto [large, large_digest] = seal_large_record(name, key, record);
     const Digest digest = record_digest(name, record);
-    const Bytes sealed = storage::seal_record(version_of(record), key, encode_record(record));
-    EXPECT_TRUE(std::move(large).joined() == sealed);
+    const StoredRecord opened = open_stored(name, std::move(large).joined()).value();
+    EXPECT_TRUE(encode_record(opened.record) == encode_record(record));
+    EXPECT_EQ(opened.digest, digest);
     EXPECT_EQ(large_digest, digest);
   }
 }

@@ -42,8 +42,7 @@ OnDisk read_disk(storage::Engine& engine, storage::TestExecutor& executor) {
         const StoredLeaf leaf = decode_leaf(key, opened.value().payload).value();
         disk.leaves[leaf.span.first] = leaf;
       } else if (const auto name = parse_record_storage_key(key)) {
-        const Digest digest =
-            record_digest(name->packed, opened.value().payload, opened.value().version);
+        const Digest digest = open_stored(*name, stored).value().digest;
         if (digest) disk.records[place_of(*name)] = digest;
       }
     }

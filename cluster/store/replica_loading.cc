@@ -2,6 +2,7 @@
 // turn of the loop asks for share a job, since a job, and the way into the engine's files, cost
 // more than a small record. What is large or out of the ordinary gets one of its own afterwards.
 // A few need none where the engine has them in its own memory (ADR 0036).
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -80,17 +81,22 @@ void Replica::take_all_read(std::span<StoredKey> keys, ByteView read) {
 
 void Replica::load_alone(const KeyName& key) {
   auto stored = std::make_shared<StoredKey>(key);
-  engine_.run([stored, large_bytes = options_.large_value_bytes](
-                  storage::BlockingReader& reader) { return stored->read(reader, large_bytes); },
-              [this, alive = std::weak_ptr(alive_), stored](const Result<Bytes>& read) {
-                if (alive.expired()) return;
-                if (read) {
-                  stored->open(*read);
-                } else {
-                  stored->error = read.error().code;
-                }
-                take_loaded(*stored);
-              });
+  const bool is_value_wanted =
+      std::ranges::any_of(entries_.at(key.packed).waiting, wants_value, &Waiting::request);
+  engine_.run(
+      [stored, is_value_wanted,
+       large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
+        return stored->read(reader, large_bytes, is_value_wanted);
+      },
+      [this, alive = std::weak_ptr(alive_), stored](const Result<Bytes>& read) {
+        if (alive.expired()) return;
+        if (read) {
+          stored->open(*read);
+        } else {
+          stored->error = read.error().code;
+        }
+        take_loaded(*stored);
+      });
 }
 
 void Replica::take_loaded(StoredKey& stored) {

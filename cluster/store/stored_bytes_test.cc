@@ -199,12 +199,35 @@ TEST_F(StoredBytes, AreReadForEver) {
   EXPECT_EQ(ask(name_at_token("promised"), ReadRequest{}).key_promise, (Ballot{1, 10, 3, 4, 7}));
 }
 
+TEST_F(StoredBytes, WithASealedHeadAreLikeThis) {
+  // Checksum, version 3, length of the inner frame; its checksum, version 1, length of the value;
+  // and then the payload of "k" above.
+  const std::string stored =
+      "f09e665650874df7"
+      "0003"
+      "5f"
+      "256aeed19786fc93"
+      "0001"
+      "0000000000000005"
+      "01"
+      "000000000000000100000000000000020000000300000000000000040000000000000005"
+      "000000000000000600000000000000070000000000000008"
+      "d7ab8cce59abd5050d59506fb013961a"
+      "76616c7565";
+  const KeyName name = name_at_token("k");
+  EXPECT_EQ(
+      hexadecimal(seal_large_record(name, record_storage_key(name), value_record()).first.joined()),
+      stored);
+  EXPECT_EQ(encode_record(open_stored(name, bytes_of(stored)).value().record),
+            encode_record(value_record()));
+}
+
 // A record of a later version gets no vote, and is called by its name rather than damaged.
 TEST_F(StoredBytes, OfANewerVersionAreRefusedAsSuch) {
   open();
   const Bytes key = record_storage_key(name_at_token("k"));
   storage::WriteBatch batch;
-  batch.put(key, storage::seal_record(3, key, "what a later version writes"));
+  batch.put(key, storage::seal_record(4, key, "what a later version writes"));
   engine_.commit(std::move(batch), storage::Durability::sync, [](const Status&) {});
   executor_.run_until_idle();
   std::optional<ReplicaReply> answer;

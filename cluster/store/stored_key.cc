@@ -24,7 +24,7 @@ std::vector<Bytes> engine_keys_of(std::span<const StoredKey> keys) {
 
 }  // namespace
 
-Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes) {
+Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes, bool wants_value) {
   read_promise(reader);
   auto stored = reader.get(record_storage_key(name));
   if (!stored) note(stored.error());
@@ -32,8 +32,9 @@ Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes) 
   // Nothing at all is what is left of a value whose file is gone: that is no absent record.
   if ((*stored)->empty()) note({ErrorCode::storage_corrupt, {}});
   if ((*stored)->size() < large_bytes) return **std::move(stored);
-  open(**stored);
-  value_left_out = !std::exchange(accepted.record.value, {}).empty();
+  const SharedBytes whole(**std::move(stored));
+  open(whole.view(), whole);
+  if (!wants_value) value_left_out = !std::exchange(accepted.record.value, {}).empty();
   return {};
 }
 
@@ -63,9 +64,9 @@ Bytes StoredKey::take_peeked(std::span<StoredKey> keys, std::span<const Bytes> w
   return records;
 }
 
-void StoredKey::open(ByteView read) {
+void StoredKey::open(ByteView read, const SharedBytes& whole) {
   if (read.empty()) return;
-  auto opened = open_stored(name, read);
+  auto opened = open_stored(name, read, whole);
   if (!opened) return note(opened.error());
   accepted = *std::move(opened);
 }

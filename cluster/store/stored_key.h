@@ -16,8 +16,9 @@ class StoredKey {
   explicit StoredKey(KeyName key) : name(std::move(key)) {}
 
   /// The job. Returns the stored record, for open(): as a result it counts against the engine's
-  /// bound. One of `large_bytes` or more is checked right here instead, and its value left out.
-  Bytes read(storage::BlockingReader& reader, std::size_t large_bytes);
+  /// bound. One of `large_bytes` or more is checked right here instead, and its value left out
+  /// unless it is wanted.
+  Bytes read(storage::BlockingReader& reader, std::size_t large_bytes, bool wants_value);
   /// The job for several, of which it reads those that are quickly read; the others are left as
   /// they are. Returns their stored records, one behind the other.
   static Bytes read_small(storage::BlockingReader& reader, std::span<StoredKey> keys,
@@ -25,7 +26,8 @@ class StoredKey {
   /// The same without a job, of those that the engine has in memory.
   static Bytes read_cached(storage::Engine& engine, std::span<StoredKey> keys,
                            std::size_t large_bytes);
-  void open(ByteView read);
+  /// `whole` is as for open_stored().
+  void open(ByteView read, const SharedBytes& whole = {});
 
   const KeyName name;
   std::optional<std::size_t> read_bytes;  // its part of what one of those two has returned

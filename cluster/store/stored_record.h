@@ -26,6 +26,9 @@ Result<StoredRecord> open_stored(const KeyName& name, ByteView stored,
 Digest put_sealed(storage::WriteBatch& batch, const KeyName& name, ByteView key,
                   const Record& record, Bytes& scratch);
 /// The stored form without a copy of the value, and the digest.
+std::pair<storage::LargeValue, Digest> seal_in_parts(const KeyName& name, ByteView key,
+                                                     const Record& record);
+/// The same with a sealed head (sealed_head.h), whatever the value's size.
 std::pair<storage::LargeValue, Digest> seal_large_record(const KeyName& name, ByteView key,
                                                          const Record& record);
 

@@ -11,8 +11,8 @@ namespace grey::storage {
 namespace {
 
 // Earlier programs do not know: 2: the engine's journal (docs/adr/0024-journal.md); 3: values that
-// stay there (docs/adr/0026-kept-values.md).
-constexpr std::uint32_t format_version = 3;
+// stay there (docs/adr/0026-kept-values.md); 4: sealed heads (docs/adr/0046-sealed-heads.md).
+constexpr std::uint32_t format_version = 4;
 constexpr std::string_view checksum_name = "checksum: ";
 
 std::string hexadecimal(std::uint64_t value) {

@@ -1,6 +1,6 @@
 // Whose data a directory holds, as a small text file that people can read:
 //
-//   format: 3
+//   format: 4
 //   cluster: prod-eu
 //   node: 3
 //   engine: rocksdb

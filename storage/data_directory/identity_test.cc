@@ -23,7 +23,7 @@ std::string sealed(std::string lines) {
 }
 
 TEST(Identity, IsTextThatPeopleCanRead) {
-  EXPECT_EQ(format_identity(identity), sealed("format: 3\n"
+  EXPECT_EQ(format_identity(identity), sealed("format: 4\n"
                                               "cluster: prod-eu\n"
                                               "node: 3\n"
                                               "engine: rocksdb\n"
@@ -55,8 +55,8 @@ TEST(Identity, EveryFlippedBitAndTruncationIsNoticed) {
 }
 
 TEST(Identity, ANewerFormatIsToldFromDamage) {
-  EXPECT_EQ(parsed(sealed("format: 4\nanything else\n")), ErrorCode::storage_newer_format);
-  EXPECT_EQ(parsed("format: 4\nanything else\n"), ErrorCode::storage_corrupt);
+  EXPECT_EQ(parsed(sealed("format: 5\nanything else\n")), ErrorCode::storage_newer_format);
+  EXPECT_EQ(parsed("format: 5\nanything else\n"), ErrorCode::storage_corrupt);
 }
 
 TEST(Identity, SealedNonsenseIsCorrupt) {
