@@ -23,15 +23,13 @@ LOADS = [Load("list", 10_000, 40_000), Load("list", 5000, 100_000), Load("list",
 
 
 def measure(greyctl, load):
-    """Milliseconds, and how many keys a listing then lacks."""
+    """Milliseconds, and by how many keys the listing is off."""
     with tempfile.TemporaryDirectory() as directory, cluster(greyctl, directory, []) as reach:
         def run(*arguments):
             return subprocess.run([greyctl, *reach, *map(str, arguments)], stdout=subprocess.PIPE,
                                   timeout=2 * PATIENCE_S, check=True).stdout
 
-        def count_keys():
-            return len(run("list", "-o", "ndjson").splitlines())
-
+        listing = ["list", "-o", "ndjson"]
         in_sync = ["repair", "status", "--wait", f"{PATIENCE_S}s"]
         run("bench", "--workload", "get", "--keys", load.keys, "--value-bytes", load.value_bytes,
             "--outstanding", 1, "--warm-up", 0, "--duration", "10ms")
@@ -40,10 +38,10 @@ def measure(greyctl, load):
         if load.name == "crash":
             for button in ("kill", "restart"):
                 run("dev", "--data-dir", directory, button, 2)
-            run(*in_sync)
-        else:
-            count_keys()
-        return 1000 * (time.monotonic() - began_s), {"missing": load.keys - count_keys()}
+        printed = run(*(listing if load.name == "list" else in_sync))
+        took_ms = 1000 * (time.monotonic() - began_s)
+        listed = (printed if load.name == "list" else run(*listing)).splitlines()
+        return took_ms, {"too few or many": abs(load.keys - len(listed))}
 
 
 def main():

@@ -3,7 +3,7 @@
 #include "cluster/register/record_codec.h"
 #include "cluster/repair/span.h"
 #include "cluster/store/sealed_head.h"
-#include "storage/record_frame.h"
+#include "cluster/store/stored_record.h"
 
 namespace grey::cluster {
 
@@ -14,12 +14,6 @@ Result<Ballot> accepted_in(ByteView key, ByteView stored) {
   const auto opened = open_whole(key, stored);
   if (!opened) return std::unexpected(opened.error());
   return ballot_of_record(opened->bytes);
-}
-
-Result<Ballot> promised_in(ByteView key, ByteView stored) {
-  const auto opened = storage::open_record(key, stored, promise_version);
-  if (!opened) return std::unexpected(opened.error());
-  return decode_promise(opened->payload);
 }
 
 }  // namespace
@@ -53,7 +47,7 @@ Status RangeSurvey::take(ByteView key, ByteView stored) {
   const bool is_record = key.starts_with(record_key_prefix);
   const auto name = is_record ? parse_record_storage_key(key) : parse_promise_storage_key(key);
   if (!name) return std::unexpected(name.error());
-  const auto ballot = is_record ? accepted_in(key, stored) : promised_in(key, stored);
+  const auto ballot = is_record ? accepted_in(key, stored) : open_promise(key, stored);
   if (!ballot) return std::unexpected(ballot.error());
   ballots_.note(name->token, *ballot, range_promise_);
   return {};

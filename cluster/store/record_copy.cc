@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cluster/register/record_codec.h"
+#include "cluster/store/span_walk.h"
 #include "cluster/store/stored_record.h"
 #include "storage/record_frame.h"
 
@@ -14,69 +15,19 @@ namespace grey::cluster {
 namespace {
 
 // A job must not keep one of the engine's threads, or much memory, for long.
-constexpr std::size_t copy_scan_bytes_max = 1u << 20;
 constexpr std::size_t read_bytes_max = 8u << 20;
-constexpr std::size_t promises_at_once = 1'000;
-
-/// The stored keys of one kind in `span`: [first, last).
-template <typename KeyOf>
-std::pair<Bytes, Bytes> bounds_in(const RecordSpan& span, std::pair<Bytes, Bytes> bounds,
-                                  KeyOf key_of) {
-  const auto just_behind = [&](const Bytes& name, Token token) {
-    return key_of(KeyName{ShortBytes(name), token}) + '\0';
-  };
-  if (!span.after.empty()) bounds.first = just_behind(span.after, span.tokens.first);
-  if (!span.up_to.empty()) bounds.second = just_behind(span.up_to, span.tokens.last);
-  return bounds;
-}
 
 /// Calls `visit(key, stored)` for each record of the span, in order, until it returns false or much
 /// has been read; returns where it stopped then.
 template <typename Visit>
 Result<std::optional<RecordPlace>> for_each_record(storage::BlockingReader& reader,
                                                    const RecordSpan& span, Visit visit) {
-  auto [first, last] = bounds_in(span, record_storage_bounds(span.tokens.first, span.tokens.last),
-                                 record_storage_key);
   std::size_t bytes = 0;
-  while (true) {
-    const auto page = reader.scan(first, last, copy_limit::records, copy_scan_bytes_max);
-    if (!page) return std::unexpected(page.error());
-    for (std::size_t i = 0; i < page->entries.size(); ++i) {
-      const auto& [key, stored] = page->entries[i];
-      auto name = parse_record_storage_key(key);
-      if (!name) continue;
-      bytes += stored.size();
-      const bool goes_on = visit(*name, key, stored) && bytes < read_bytes_max;
-      const bool is_last = i + 1 == page->entries.size() && !page->more;
-      if (!goes_on && !is_last) return place_of(*name);
-    }
-    if (!page->more || page->entries.empty()) return std::nullopt;
-    first = page->entries.back().key + '\0';
-  }
-}
-
-/// The same for the promises of its keys; all of them, as they are few and small.
-template <typename Visit>
-Status for_each_promise(storage::BlockingReader& reader, const RecordSpan& span, Visit visit) {
-  auto [first, last] = bounds_in(span, promise_storage_bounds(span.tokens.first, span.tokens.last),
-                                 promise_storage_key);
-  while (true) {
-    const auto page = reader.scan(first, last, promises_at_once, copy_scan_bytes_max);
-    if (!page) return std::unexpected(page.error());
-    for (const auto& [key, stored] : page->entries) {
-      auto name = parse_promise_storage_key(key);
-      if (!name) continue;
-      const auto opened = storage::open_record(key, stored, 1);
-      if (!opened && opened.error().code != ErrorCode::storage_corrupt) {
-        return std::unexpected(opened.error());
-      }
-      const auto promised = opened ? decode_promise(opened->payload)
-                                   : Result<Ballot>(fail(ErrorCode::storage_corrupt));
-      if (!visit(*std::move(name), promised)) return {};
-    }
-    if (!page->more || page->entries.empty()) return {};
-    first = page->entries.back().key + '\0';
-  }
+  return walk_span(reader, span, {EntryKind::record, copy_limit::records},
+                   [&](const KeyName& name, const storage::KeyValue& entry) {
+                     bytes += entry.value.size();
+                     return visit(name, entry.key, entry.value) && bytes < read_bytes_max;
+                   });
 }
 
 RecordSpan seen_part(const RecordSpan& span, const std::optional<RecordPlace>& stopped_at) {
@@ -99,11 +50,18 @@ Result<OwnPage> list_own(storage::BlockingReader& reader, const RecordSpan& span
       });
   if (!stopped_at) return std::unexpected(stopped_at.error());
   page.stopped_at = *std::move(stopped_at);
-  const Status promises = for_each_promise(reader, seen_part(span, page.stopped_at),
-                                           [&](KeyName name, const Result<Ballot>& promised) {
-                                             if (!promised) page.faulty.push_back(std::move(name));
-                                             return true;
-                                           });
+  // All of its promises, as they are few and small.
+  const auto promises =
+      walk_span(reader, seen_part(span, page.stopped_at), {EntryKind::promise},
+                [&](const KeyName& name, const storage::KeyValue& entry) -> Result<bool> {
+                  const auto promised = open_promise(entry.key, entry.value);
+                  if (promised) return true;
+                  if (promised.error().code != ErrorCode::storage_corrupt) {
+                    return std::unexpected(promised.error());
+                  }
+                  page.faulty.push_back(name);
+                  return true;
+                });
   if (!promises) return std::unexpected(promises.error());
   // Whatever is not mended goes, so a key's sound record is asked for if its promise is not sound.
   for (const KeyName& key : page.faulty) {

@@ -7,13 +7,13 @@
 
 #include "cluster/register/record_codec.h"
 #include "cluster/store/sealed_head.h"
+#include "cluster/store/span_walk.h"
 
 namespace grey::cluster {
 
 namespace {
 
 // A job must not keep one of the engine's threads, or much memory, for long.
-constexpr std::size_t scan_bytes_max = 1u << 20;
 constexpr std::size_t page_bytes_max = 4u << 20;
 
 /// Adds the record if it is a value, or cannot be read.
@@ -30,34 +30,17 @@ template <typename Visit>
 Result<std::optional<RecordPlace>> visit_records(storage::BlockingReader& reader,
                                                  const RecordSpan& span, std::size_t entries_max,
                                                  Visit visit) {
-  auto [first, end] = record_storage_bounds(span.tokens.first, span.tokens.last);
-  const auto just_behind = [](const Bytes& name, Token token) {
-    return record_storage_key({ShortBytes(name), token}) + '\0';
-  };
-  if (!span.after.empty()) first = just_behind(span.after, span.tokens.first);
-  if (!span.up_to.empty()) end = just_behind(span.up_to, span.tokens.last);
-  RecordPlace seen;
   std::size_t bytes = 0;
-  while (true) {
-    auto found =
-        reader.scan_beginnings(first, end, entries_max, scan_bytes_max, record_beginning_bytes);
-    if (!found) return std::unexpected(found.error());
-    for (auto& [key, beginning] : found->entries) {
-      auto name = parse_record_storage_key(key);
-      if (!name) continue;
-      if (bytes >= page_bytes_max) return seen;
-      const auto stored = read_to_head(reader, key, std::move(beginning));
-      if (!stored) return std::unexpected(stored.error());
-      if (!*stored) continue;
-      seen = place_of(*name);
-      bytes += (*stored)->size();
-      const Result<bool> more = visit(key, seen, **stored);
-      if (!more) return std::unexpected(more.error());
-      if (!*more) return seen;
-    }
-    if (!found->more || found->entries.empty()) return std::nullopt;
-    first = found->entries.back().key + '\0';
-  }
+  const auto take = [&](const KeyName& name, storage::KeyValue& entry) -> Result<bool> {
+    const auto stored = read_to_head(reader, entry.key, std::move(entry.value));
+    if (!stored) return std::unexpected(stored.error());
+    if (!*stored) return true;
+    bytes += (*stored)->size();
+    const Result<bool> goes_on = visit(entry.key, place_of(name), **stored);
+    if (!goes_on) return std::unexpected(goes_on.error());
+    return *goes_on && bytes < page_bytes_max;
+  };
+  return walk_span(reader, span, {EntryKind::record, entries_max, record_beginning_bytes}, take);
 }
 
 }  // namespace

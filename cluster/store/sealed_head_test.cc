@@ -97,6 +97,19 @@ TEST_F(SealedHeads, LargeValuesEndAPageOnlyIfTheyHaveToBeRead) {
   EXPECT_EQ(listed().records.size(), 6u);
 }
 
+TEST_F(SealedHeads, ARecordMayBeGoneOnceItsBeginningHasBeenRead) {
+  const Bytes stored = sealed_by_earlier_program(key_, record_of_size(50'000));
+  Result<std::optional<Bytes>> read = stored;
+  engine_->run(
+      [&](storage::BlockingReader& reader) {
+        read = read_to_head(reader, key_, stored.substr(0, record_beginning_bytes));
+        return Bytes();
+      },
+      [](const Result<Bytes>&) {});
+  run();
+  EXPECT_FALSE(read.value().has_value());
+}
+
 // Mending erases the key's promise: none may be given between the fault and that.
 TEST_F(SealedHeads, ADamagedValueBehindASoundHeadHasNoVoteAndIsMended) {
   const Record record = record_of_size(50'000);

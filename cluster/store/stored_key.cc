@@ -1,7 +1,6 @@
 #include "cluster/store/stored_key.h"
 
 #include "cluster/register/record_codec.h"
-#include "storage/record_frame.h"
 
 namespace grey::cluster {
 
@@ -57,7 +56,7 @@ Bytes StoredKey::take_peeked(std::span<StoredKey> keys, std::span<const Bytes> w
     const storage::Peeked& record = peeked[2 * i];
     const storage::Peeked& promise = peeked[2 * i + 1];
     if (!promise.is_known || !record.is_known || record.value == "") continue;
-    if (promise.value) keys[i].open_promise(wanted[2 * i + 1], *promise.value);
+    if (promise.value) keys[i].take_promise(wanted[2 * i + 1], *promise.value);
     keys[i].read_bytes = record.value ? record.value->size() : 0;
     if (record.value) records += *record.value;
   }
@@ -75,13 +74,11 @@ void StoredKey::read_promise(storage::BlockingReader& reader) {
   const Bytes key = promise_storage_key(name);
   const auto stored = reader.get(key);
   if (!stored) return note(stored.error());
-  if (*stored) open_promise(key, **stored);
+  if (*stored) take_promise(key, **stored);
 }
 
-void StoredKey::open_promise(ByteView key, ByteView stored) {
-  const auto opened = storage::open_record(key, stored, promise_version);
-  if (!opened) return note(opened.error());
-  const auto ballot = decode_promise(opened->payload);
+void StoredKey::take_promise(ByteView key, ByteView stored) {
+  const auto ballot = open_promise(key, stored);
   if (!ballot) return note(ballot.error());
   promised = *ballot;
 }

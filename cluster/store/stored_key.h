@@ -42,7 +42,7 @@ class StoredKey {
   static Bytes take_peeked(std::span<StoredKey> keys, std::span<const Bytes> wanted,
                            std::span<const storage::Peeked> peeked);
   void read_promise(storage::BlockingReader& reader);
-  void open_promise(ByteView key, ByteView stored);
+  void take_promise(ByteView key, ByteView stored);
   void note(const Error& failure) noexcept;
 };
 

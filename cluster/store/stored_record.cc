@@ -15,6 +15,12 @@ Result<StoredRecord> open_stored(const KeyName& name, ByteView stored, const Sha
                       record_digest(name.packed, opened->bytes, opened->version)};
 }
 
+Result<Ballot> open_promise(ByteView key, ByteView stored) {
+  const auto opened = storage::open_record(key, stored, promise_version);
+  if (!opened) return std::unexpected(opened.error());
+  return decode_promise(opened->payload);
+}
+
 Digest put_sealed(storage::WriteBatch& batch, const KeyName& name, ByteView key,
                   const Record& record, Bytes& scratch) {
   constexpr std::size_t copied_bytes_max = 1024;  // a checksum over two parts is dear to begin

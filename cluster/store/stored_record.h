@@ -21,6 +21,9 @@ struct StoredRecord {
 Result<StoredRecord> open_stored(const KeyName& name, ByteView stored,
                                  const SharedBytes& whole = {});
 
+/// A key's promise that is stored by itself, under the engine key `key`. Fails likewise.
+Result<Ballot> open_promise(ByteView key, ByteView stored);
+
 /// Puts the record into `batch`, under its engine key, and returns its digest. `scratch` is only
 /// there for its memory.
 Digest put_sealed(storage::WriteBatch& batch, const KeyName& name, ByteView key,
