@@ -5,6 +5,7 @@
 // being encoded and decoded again.
 #include "base/check.h"
 #include "cluster/listing/scan_messages.h"
+#include "cluster/node/key_description.h"
 #include "cluster/node/message_group.h"
 #include "cluster/node/peer_messages.h"
 #include "cluster/ring/token.h"
@@ -185,6 +186,10 @@ void decode_peer(ByteView body) {
   };
   peer_round_trip(body, decode_reply, [](const ReplicaReply& reply, Bytes& head) {
     return encode_peer_reply(reply, head);
+  });
+  peer_round_trip(body, decode_description, [](const KeyDescription& description, Bytes& head) {
+    head = encode_description(description);
+    return SharedBytes();
   });
 }
 

@@ -4,6 +4,7 @@
 // Thread-safety: loop's thread only.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 
@@ -27,6 +28,8 @@ class ExplainService {
   ExplainService& operator=(const ExplainService&) = delete;
 
   void on_request(const rpc::IncomingRequest& request, rpc::Responder responder);
+  /// DESCRIBE, of a node that explains a key.
+  void on_describe_request(const rpc::IncomingRequest& request, rpc::Responder responder);
   /// Drops what is under way; the links may go after this.
   void shut_down();
 
@@ -37,11 +40,13 @@ class ExplainService {
     transport::TimerId timer = 0;
   };
 
-  void ask(std::uint64_t id, std::size_t replica, NodeId node, const ReplicaRequest& request,
-           MonotonicTime deadline);
-  /// Tells one explanation something, and answers once that is all.
-  template <typename Event>
-  void tell(std::uint64_t id, Event event);
+  using Described = std::move_only_function<void(Result<KeyDescription>)>;
+
+  void describe_own(const ReplicaRequest& read, std::move_only_function<void(KeyDescription)> done);
+  void ask(NodeId node, std::uint32_t method, const ReplicaRequest& read, MonotonicTime deadline,
+           Described done);
+  /// Answers once that was the last replica.
+  void tell(std::uint64_t id, std::size_t replica, Result<KeyDescription> told);
   void answer(std::uint64_t id);
 
   ShardRouter& router_;

@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include "cluster/node/encoded_answer.h"
+#include "cluster/node/peer_messages.h"
 #include "cluster/node/testing/node_world.h"
+#include "rpc/server.h"
 
 namespace grey::cluster::testing {
 namespace {
@@ -95,6 +98,58 @@ TEST(ExplainService, TellsWhatEveryReplicaHoldsAndChangesNothing) {
     EXPECT_EQ(w.explain(*other, key, "another").count(HeldState::absent), 3u);
   }
   EXPECT_EQ(w.changes(), changes);
+}
+
+TEST(ExplainService, ValuesNeedNotTravel) {
+  ExplainWorld w;
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  const SharedBytes value(Bytes(1'000'000, 'v'));
+  w.put(*client, "key", value, nullptr);
+  w.world.run_for(1s);
+  for (const NodeId node : {2, 3}) {
+    w.world.set_link_options(node, 1, {.bandwidth_bytes_per_s = 100'000});
+  }
+  const Explained told = w.explain(*client, "key");
+  ASSERT_EQ(told.count(HeldState::value), 3u) << told.reply.sentence;
+  for (const protocol::ExplainedReplica& replica : told.reply.replicas) {
+    EXPECT_EQ(replica.value_bytes, value.size());
+    EXPECT_EQ(replica.value_hash, xxh3_128(value.view()));
+  }
+}
+
+struct KnowsOnlyRead final : rpc::RequestHandler {
+  void on_request(const rpc::IncomingRequest& request, rpc::Responder responder) override {
+    if (request.method != peer_method::read) {
+      return answer_encoded(fail(ErrorCode::unknown_method), responder);
+    }
+    Bytes head;
+    const SharedBytes value = encode_peer_reply(reply, head);
+    (void)responder.answer({head, value});
+  }
+  void on_oneway(const rpc::IncomingOneway&) override {}
+  void on_cancel(std::uint64_t, ErrorCode) override {}
+
+  ReplicaReply reply;
+};
+
+TEST(ExplainService, AnEarlierProgramIsAskedForTheValue) {
+  ExplainWorld w;
+  KnowsOnlyRead earlier;
+  earlier.reply.epoch = w.topology.epoch;
+  earlier.reply.record.kind = RecordKind::value;
+  earlier.reply.record.value = SharedBytes(Bytes(100'000, 'v'));
+  rpc::ServerOptions options;
+  options.session = w.node_session(2, 1);
+  options.random = [] { return std::array<char, 32>{}; };
+  rpc::Server server(w.world.transport(2), options, earlier);
+  ASSERT_TRUE(server.listen({"0.0.0.0", node_port}));
+  w.process(1).boot();
+  w.world.run_for(1s);
+  const Explained told = w.explain(*w.client_of(1), "key");
+  const auto second = std::ranges::find(told.reply.replicas, 2u, &protocol::ExplainedReplica::node);
+  ASSERT_NE(second, told.reply.replicas.end());
+  EXPECT_EQ(second->value_hash, xxh3_128(earlier.reply.record.value.view())) << second->detail;
 }
 
 TEST(ExplainService, ANodeThatIsGoneIsToldWithItsReason) {

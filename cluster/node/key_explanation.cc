@@ -51,35 +51,29 @@ KeyExplanation::KeyExplanation(const Ring& ring, const KeyName& key, const Repli
       arc_(ring.arc_of(ring.range_of(key.token))),
       set_(replicas) {}
 
-void KeyExplanation::on_reply(std::size_t replica, ReplicaReply reply) {
-  if (reply.error != ErrorCode::ok) return on_silence(replica, {reply.error, {}});
-  if (reply.epoch != epoch_) return on_silence(replica, {ErrorCode::wrong_epoch, {}});
-  Replica& told = replicas_[replica];
-  const ByteView value = reply.record.value.view();
-  told.value_bytes = value.size();
-  if (reply.record.has_value()) told.value_hash = xxh3_128(value);
-  reply.record.value = {};
-  told.reply = std::move(reply);
-  told.why = {};
-}
-
-void KeyExplanation::on_silence(std::size_t replica, Error why) {
-  replicas_[replica].why = std::move(why);
+void KeyExplanation::on_reply(std::size_t replica, Result<KeyDescription> told) {
+  if (told && told->reply.error != ErrorCode::ok) told = fail(told->reply.error);
+  if (told && told->reply.epoch != epoch_) told = fail(ErrorCode::wrong_epoch);
+  if (told) {
+    replicas_[replica].vote = *std::move(told);
+  } else {
+    replicas_[replica].why = std::move(told.error());
+  }
 }
 
 bool KeyExplanation::is_complete() const noexcept {
   return std::all_of(replicas_.begin(), replicas_.begin() + set_.count,
-                     [](const Replica& replica) { return replica.reply || replica.why; });
+                     [](const Replica& replica) { return replica.vote || replica.why; });
 }
 
 Answers KeyExplanation::answers() const {
   Ballot floor;
   for (const Replica& replica : replicas_) {
-    if (replica.reply) floor = std::max(floor, replica.reply->purge_floor);
+    if (replica.vote) floor = std::max(floor, replica.vote->reply.purge_floor);
   }
   Answers out(floor);
   for (const Replica& replica : replicas_) {
-    if (replica.reply) out.add(replica.reply->record);
+    if (replica.vote) out.add(replica.vote->reply.record);
   }
   return out;
 }
@@ -125,10 +119,10 @@ std::string KeyExplanation::sentence(std::uint64_t unix_time_ms) const {
 
 NodeId KeyExplanation::home() const noexcept {
   for (const Replica& one : replicas_) {
-    if (!one.reply || !one.reply->range_promise) continue;
-    const Ballot& promise = one.reply->range_promise;
+    if (!one.vote || !one.vote->reply.range_promise) continue;
+    const Ballot& promise = one.vote->reply.range_promise;
     const auto same = std::count_if(replicas_.begin(), replicas_.end(), [&](const Replica& other) {
-      return other.reply && other.reply->range_promise == promise;
+      return other.vote && other.vote->reply.range_promise == promise;
     });
     if (static_cast<std::size_t>(same) >= set_.majority()) return promise.node;
   }
@@ -140,19 +134,19 @@ protocol::ExplainedReplica KeyExplanation::describe(std::size_t replica,
   const Replica& told = replicas_[replica];
   protocol::ExplainedReplica out;
   out.node = set_.nodes[replica];
-  if (!told.reply) {
+  if (!told.vote) {
     out.state = is_fault_of_record(told.why.code) ? HeldState::faulty : HeldState::silent;
     out.error = told.why ? told.why.code : ErrorCode::deadline_exceeded;
     out.detail = told.why.detail;
     return out;
   }
-  const Record& record = told.reply->record;
+  const Record& record = told.vote->reply.record;
   out.state = state_of(record, unix_time_ms);
-  out.promised = to_wire(told.reply->highest_promise());
+  out.promised = to_wire(told.vote->reply.highest_promise());
   out.accepted = to_wire(record.ballot);
   out.version = record.operation;
-  out.value_bytes = told.value_bytes;
-  out.value_hash = told.value_hash;
+  out.value_bytes = told.vote->value_bytes;
+  out.value_hash = told.vote->value_hash;
   out.expires_at_ms = record.expires_at_ms;
   return out;
 }

@@ -1,4 +1,4 @@
-// What EXPLAIN tells of a key, made of its replicas' answers to READ: who holds what, and what a
+// What EXPLAIN tells of a key, made of its replicas' descriptions: who holds what, and what a
 // read would do, in words. Pure.
 #pragma once
 #include <array>
@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "base/hash.h"
+#include "cluster/node/key_description.h"
 #include "cluster/register/agreement.h"
 #include "cluster/register/messages.h"
 #include "cluster/ring/ring.h"
@@ -18,10 +18,8 @@ class KeyExplanation {
  public:
   KeyExplanation(const Ring& ring, const KeyName& key, const ReplicaSet& replicas);
 
-  /// The value is hashed and dropped.
-  void on_reply(std::size_t replica, ReplicaReply reply);
-  /// No answer, or one that is no vote.
-  void on_silence(std::size_t replica, Error why);
+  /// An error: no answer will come.
+  void on_reply(std::size_t replica, Result<KeyDescription> told);
   /// True once each replica has answered, or will not.
   bool is_complete() const noexcept;
 
@@ -36,9 +34,7 @@ class KeyExplanation {
 
  private:
   struct Replica {
-    std::optional<ReplicaReply> reply;  // a vote, without its value
-    std::uint64_t value_bytes = 0;
-    Hash128 value_hash;
+    std::optional<KeyDescription> vote;
     Error why;  // it has no vote; ok: nothing is known yet
   };
 

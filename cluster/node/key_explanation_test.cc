@@ -47,7 +47,7 @@ class KeyExplanationTest : public ::testing::Test {
     reply.record = std::move(record);
     reply.key_promise = reply.record.ballot;
     reply.range_promise = range_promise;
-    told_.on_reply(replica, std::move(reply));
+    told_.on_reply(replica, description_of(std::move(reply)));
   }
   void all_hold(const Record& record) {
     for (std::size_t i = 0; i < 3; ++i) holds(i, record);
@@ -119,7 +119,7 @@ TEST_F(KeyExplanationTest, AnExpiredValue) {
 TEST_F(KeyExplanationTest, AWriteThatOnlyOneReplicaHas) {
   holds(0, record_of(RecordKind::value, 4, "old"));
   holds(1, record_of(RecordKind::value, 5, "new"));
-  told_.on_silence(2, {ErrorCode::connection_refused, "n2:1"});
+  told_.on_reply(2, fail(ErrorCode::connection_refused, "n2:1"));
   EXPECT_EQ(told_.sentence(0),
             "a read would first have to finish a pending write: 2 of 3 replicas can tell, and no 2 "
             "of them report the same ballot; the newest is ballot 3.5.n2.1.7");
@@ -134,7 +134,7 @@ TEST_F(KeyExplanationTest, WithoutAMajority) {
   holds(0, record_of(RecordKind::value, 4, "v"));
   ReplicaReply damaged;
   damaged.error = ErrorCode::storage_corrupt;
-  told_.on_reply(1, damaged);
+  told_.on_reply(1, description_of(damaged));
   EXPECT_FALSE(told_.is_complete());  // and never will be: the third says nothing
   EXPECT_EQ(told_.sentence(0),
             "a read would fail because only 1 of 3 replicas can tell, and it takes 2");
@@ -149,7 +149,7 @@ TEST_F(KeyExplanationTest, AnAnswerOfAnotherTopologyIsNoVote) {
   ReplicaReply other;
   other.epoch = epoch + 1;
   other.granted = true;
-  for (std::size_t i = 0; i < 3; ++i) told_.on_reply(i, other);
+  for (std::size_t i = 0; i < 3; ++i) told_.on_reply(i, description_of(other));
   EXPECT_EQ(encoded().outlook, protocol::WireOutlook::no_quorum);
   EXPECT_EQ(encoded().replicas[0].error, ErrorCode::wrong_epoch);
 }

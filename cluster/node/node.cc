@@ -328,6 +328,9 @@ void Node::carry_out(const rpc::IncomingRequest& request, rpc::Responder respond
   if (request.method == peer_method::copy) {
     return on_copying(decode_copy_request(request.body), std::move(responder));
   }
+  if (request.method == peer_method::describe) {
+    return explanations_.on_describe_request(request, std::move(responder));
+  }
   if (request.method >= peer_method::read) {
     return replicas_.on_request(request, std::move(responder));
   }

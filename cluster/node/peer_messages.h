@@ -26,8 +26,9 @@ inline constexpr std::uint32_t raise_floor = end + 3;  // its body is below, too
 inline constexpr std::uint32_t states = end + 4;       // cluster/repair/tree_messages.h
 inline constexpr std::uint32_t round = end + 5;        // cluster/repair/copy_messages.h
 inline constexpr std::uint32_t copy = end + 6;
-inline constexpr std::uint32_t missed = end + 7;  // cluster/repair/missed_keys.h
-inline constexpr std::uint32_t group = end + 8;   // several of the first ones (message_group.h)
+inline constexpr std::uint32_t missed = end + 7;    // cluster/repair/missed_keys.h
+inline constexpr std::uint32_t group = end + 8;     // several of the first ones (message_group.h)
+inline constexpr std::uint32_t describe = end + 9;  // key_description.h
 }  // namespace peer_method
 
 /// Ballots of a higher round are malformed: a range that has promised one could not be outbid. The

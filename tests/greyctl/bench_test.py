@@ -100,6 +100,12 @@ class Bench(ClusterCase):
         self.expect(OK, "bench", "--workload", "get", "--prefix", "large/", "--keys", "20",
                     "--value-bytes", "16000000", "--outstanding", "1", "--duration", "10ms",
                     "--warm-up", "0")
+        keys = self.expect(OK, "list", "large/", "-o", "raw").out.splitlines()
+        self.assertEqual(len(keys), 20)
+        for key in keys:
+            replicas = self.expect(OK, "explain", key, "-o", "json").json["replicas"]
+            sizes = [replica.get("value_bytes") for replica in replicas]
+            self.assertGreaterEqual(sizes.count(16_000_000), 2, replicas)
 
     def test_the_check_finds_faults(self):
         told = self.expect(OK, "bench", "--workload", "get", *SHORT, "-o", "json").json
