@@ -27,7 +27,7 @@ LOADS = [Load("client", 100, "get", 16_000_000, 1), Load("client", 100, "get", 1
          Load("client", 10, "get", 1_000_000, 4), Load("client", 10, "get", 100_000, 32),
          Load("client", 10, "put", 1_000_000, 4), Load("client", 10, "put", 100_000, 64),
          Load("nodes", 50, "put", 1_000_000, 16), Load("nodes", 50, "put", 100_000, 64),
-         Load("nodes", 3, "rebuild", 16_000_000, 1)]
+         Load("nodes", 3, "rebuild", 16_000_000, 1), Load("nodes", 20, "catch-up", 4_000_000, 4)]
 
 
 class Host(contextlib.AbstractContextManager):
@@ -60,25 +60,30 @@ def join(nodes, client):
     client.run("ip route add default via 10.0.0.1")
 
 
-def rebuild(greyctl, directory, load):
-    """As measure(), of a node that is given an empty disk."""
-    def run(*arguments):
-        ran = subprocess.run([*greyctl, *arguments], capture_output=True, text=True,
-                             timeout=PATIENCE_S, check=False)
-        if ran.returncode != 0:
-            sys.exit(f"slow_links: greyctl {arguments[0]}: {ran.stderr}")
-        return ran.stdout
+def run(greyctl, *arguments):
+    ran = subprocess.run([*greyctl, *arguments], capture_output=True, text=True,
+                         timeout=PATIENCE_S, check=False)
+    if ran.returncode != 0:
+        sys.exit(f"slow_links: greyctl {arguments[0]}: {ran.stderr}")
+    return ran.stdout
 
-    run("dev", "--data-dir", directory, "kill", "2")
+
+def bring_back(greyctl, directory, load):
+    """As measure(), of node 2: it is given an empty disk, or has been down for the writes."""
     began_s = time.monotonic()
     try:
-        run("rebuild", "2", "--data-dir", directory)
+        if load.name == "rebuild":
+            run(greyctl, "rebuild", "2", "--data-dir", directory)
+        else:
+            run(greyctl, "dev", "--data-dir", directory, "restart", "2")
+            run(greyctl, "repair", "status", "--wait", f"{2 * PATIENCE_S}s")
     except subprocess.TimeoutExpired:
         return 0, {"unfinished": 1}
     took_s = time.monotonic() - began_s
-    counters = json.loads(run("status", "-o", "json"))["nodes"][1]["status"]["counters"]
+    nodes = json.loads(run(greyctl, "status", "-o", "json"))["nodes"]
+    counter = "recovered_bytes" if load.name == "rebuild" else "repair_bytes"
     all_bytes = load.outstanding * load.value_bytes
-    if counters["recovered_bytes"] < all_bytes:
+    if sum(node["status"]["counters"][counter] for node in nodes) < all_bytes:
         return 0, {"incomplete": 1}
     megabits = all_bytes * 8 / 1e6 / took_s
     return 100 * megabits / load.megabits, {}
@@ -93,6 +98,10 @@ def measure(greyctl, load):
         bench = [*client.enter, greyctl, *reach, "-o", "json", "bench",
                  "--workload", "put" if load.name == "put" else "get",
                  "--value-bytes", str(load.value_bytes), "--warm-up", "0"]
+        operator = [*nodes.enter, greyctl, *reach]
+        brings_back = load.name in ("rebuild", "catch-up")
+        if brings_back:
+            run(operator, "dev", "--data-dir", directory, "kill", "2")
         if load.name != "put":
             bench += ["--keys", str(load.outstanding)]
             subprocess.run([*bench, "--outstanding", "1", "--duration", "100ms"], check=True,
@@ -103,8 +112,8 @@ def measure(greyctl, load):
         else:
             for host in (nodes, client):
                 host.slow_down("wire", load.megabits)
-        if load.name == "rebuild":
-            return rebuild([*nodes.enter, greyctl, *reach], directory, load)
+        if brings_back:
+            return bring_back(operator, directory, load)
         ran = subprocess.run([*bench, "--skip-load", "--outstanding", str(load.outstanding),
                               "--duration", "12s"], stdout=subprocess.PIPE, timeout=PATIENCE_S,
                              check=False)

@@ -1,6 +1,7 @@
 #include "cluster/repair/key_repair.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace grey::cluster {
 
@@ -89,6 +90,8 @@ RepairStep KeyRepair::compare() {
   if (bugs_.has(PlantedBug::repair_last_writer_wins)) return teach_last_writer();
   if (is_nothing || (answers.agreed_newest(replicas_.majority()) == nullptr &&
                      !bugs_.has(PlantedBug::repair_learns_unchosen))) {
+    // Mostly it is a write under way. To settle that would take the key from its home (rule 18).
+    if (!is_nothing && std::exchange(unsettled_, newest.ballot) != newest.ballot) return read();
     phase_ = Phase::settling;
     RepairStep step;
     step.kind = RepairStep::Kind::settle;

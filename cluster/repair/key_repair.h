@@ -1,8 +1,8 @@
 // Brings one key to all of its replicas. Pure: it takes answers and returns the next step.
 //
 // All replicas are asked what they hold. If a majority reports the newest record, that is chosen
-// (rule 4) and the others learn it as it is (rule 5). If not, a GET has to finish what is pending
-// first; repair itself proposes nothing and has no ballots.
+// (rule 4) and the others learn it as it is (rule 5). If not, and a second look finds the same, a
+// GET has to finish what is pending first; repair itself proposes nothing and has no ballots.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -60,7 +60,7 @@ class KeyRepair {
 
  private:
   enum class Phase : std::uint8_t { reading, fetching, settling, teaching };
-  static constexpr int rounds_max = 4;
+  static constexpr int rounds_max = 6;
 
   std::uint16_t all() const noexcept {
     return static_cast<std::uint16_t>((1u << replicas_.count) - 1);
@@ -83,6 +83,7 @@ class KeyRepair {
   bool silence_ = false;
   std::uint32_t taught_ = 0;
   Ballot wanted_;
+  Ballot unsettled_;  // the last newest record that no majority had
   std::array<ReplicaReply, ReplicaSet::capacity> replies_{};
 };
 

@@ -79,6 +79,8 @@ TEST_F(KeyRepairTest, AValueThatIsReplacedMeanwhileIsNotTaught) {
 // Rule 5: one replica's record may have been given up long ago.
 TEST_F(KeyRepairTest, WhatNoMajorityHasIsNeverTaught) {
   repair_.begin();
+  ASSERT_EQ(answers(holds(3, "one"), holds(2, nullptr), holds(2, nullptr)).kind,
+            RepairStep::Kind::read);
   const RepairStep settle = answers(holds(3, "one"), holds(2, nullptr), holds(2, nullptr));
   ASSERT_EQ(settle.kind, RepairStep::Kind::settle);
   EXPECT_EQ(repair_.on_settled(true).kind, RepairStep::Kind::read);
@@ -104,8 +106,6 @@ TEST_F(KeyRepairTest, AKeyThatNeverStandsStillIsLeftToItsWriters) {
   RepairStep step = repair_.begin();
   for (std::uint64_t i = 1; i < 10 && step.kind == RepairStep::Kind::read; ++i) {
     step = answers(holds(2 * i + 1, "a"), holds(2 * i, nullptr), holds(2 * i, nullptr));
-    ASSERT_EQ(step.kind, RepairStep::Kind::settle);
-    step = repair_.on_settled(true);
   }
   ASSERT_EQ(step.kind, RepairStep::Kind::finish);
   EXPECT_EQ(step.outcome, RepairOutcome::contended);

@@ -95,6 +95,13 @@ void Repairer::start_some(MonotonicTime now) {
 }
 
 void Repairer::begin(const LaggingKey& lagging, NodeId for_node, MonotonicTime now) {
+  // While a value travels, every read and every comparison finds it missing again. The hint may be
+  // of a newer record, though: so it is kept for afterwards.
+  for (auto& [id, running] : running_) {
+    if (running.key.packed.view() != lagging.key.packed.view()) continue;
+    running.hinted_meanwhile.insert(for_node);
+    return;
+  }
   ++counters_.keys_checked;
   const Placement placement = environment_.placement_of(lagging.key);
   const int self = placement.replicas.index_of(options_.self);
@@ -206,11 +213,14 @@ void Repairer::finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now
       break;
     }
   }
+  for (const NodeId node : done.hinted_meanwhile) remember(hints_.at(node), done.key, 0);
   wake_at(now);  // for the next one
 }
 
 void Repairer::check_invariants() const {
   GREY_CHECK(running_.size() <= options_.keys_at_once_max);
+  std::set<ByteView> keys;
+  for (const auto& [id, running] : running_) GREY_CHECK(keys.insert(running.key.packed).second);
   for (const auto& [node, hints] : hints_)
     GREY_CHECK(hints.keys.bytes() <=
                (node == options_.self ? own_bytes_max : options_.hint_bytes_max));

@@ -2,14 +2,15 @@
 // its replicas once they can be reached (key_repair.h). Pure: messages, answers and times go
 // through its environment, as with the coordinator.
 //
-// Bounded: so many keys at once, so many hints for each node. What is dropped is counted, and found
-// by the comparison of whole ranges.
+// Bounded: so many keys at once and each of them once, so many hints for each node. What is dropped
+// is counted, and found by the comparison of whole ranges.
 //
 // Not thread-safe. Environment methods must not call back into it.
 #pragma once
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "base/clock.h"
 #include "cluster/register/coordinator.h"
@@ -83,6 +84,7 @@ class Repairer {
     KeyRepair repair;
     std::uint32_t step = 0;
     MonotonicTime due{};
+    std::set<NodeId> hinted_meanwhile = {};
   };
   struct Hints {
     LaggingKeys keys;
