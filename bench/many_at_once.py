@@ -15,7 +15,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare, total  # noqa: E402
 
-# Without `keys` there are 10,000, none of them there at first.
+KEYS = 10_000  # of a load without `keys`; none of them is there at first
 Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])
 LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 32, 500),
          Load("get", 100, 8, 2000, keys=10_000), Load("put", 10_000, 8, 500),
@@ -23,14 +23,16 @@ LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 3
          Load("put", 1_000_000, 24, 8), Load("overwrite", 1_000_000, 1, 200, keys=200),
          Load("put", 16_000_000, 8, 1),
          Load("get", 200_000, 1, 500, keys=40), Load("get", 1_000_000, 1, 200, keys=40),
-         Load("ycsb-f", 16_000, 1, 50, keys=10_000), Load("ycsb-f", 1_000_000, 1, 4, keys=200)]
+         Load("ycsb-f", 16_000, 1, 50, keys=10_000), Load("ycsb-f", 1_000_000, 1, 4, keys=200),
+         Load("ycsb-f", 100, 1, 50, keys=10_000), Load("ycsb-f", 100, 1, 16, keys=10),
+         Load("ycsb-a", 100, 1, 50, keys=10_000), Load("ycsb-a", 100, 1, 50, keys=1)]
 
 
 def measure(greyctl, load):
     """Operations a second that succeeded, and the errors of the others."""
     with tempfile.TemporaryDirectory() as directory, cluster(greyctl, directory, []) as reach:
         bench = [greyctl, *reach, "-o", "json", "bench", "--value-bytes", str(load.value_bytes),
-                 "--keys", str(load.keys or 10_000)]
+                 "--keys", str(load.keys or KEYS)]
         if load.keys:
             subprocess.run([*bench, "--workload", "get", "--warm-up", "0", "--duration", "1s"],
                            stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
@@ -49,10 +51,10 @@ def measure(greyctl, load):
 
 def main():
     builds, round_count, loads = command_line(__doc__, LOADS)
-    print("| load | clients x under way |" + " a second | failed |" * len(builds))
-    print("|---|---|" + "---:|---:|" * len(builds))
+    print("| load | keys | clients x under way |" + " a second | failed |" * len(builds))
+    print("|---|---:|---|" + "---:|---:|" * len(builds))
     for load in loads:
-        print(f"| {load.name} of {load.value_bytes:,} B | "
+        print(f"| {load.name} of {load.value_bytes:,} B | {load.keys or KEYS:,} | "
               f"{load.clients} x {load.outstanding} |",
               compare(measure, builds, round_count, load), "|", flush=True)
 

@@ -223,7 +223,8 @@ void ListService::scan(std::uint64_t listing, NodeId node, const ScanRequest& re
   encode_scan_request(numbered, body);
   rpc::CallOptions options;
   options.method = peer_method::scan;
-  options.deadline = deadline;
+  options.deadline = std::min(deadline, executor_.now() + limits_.scan_timeout);
+  options.deadline_with_progress = deadline;
   options.reply_bytes_max =
       static_cast<std::uint32_t>(numbered.bytes_max) + scan_answer_overhead_bytes;
   // Of nodes that seem to be up, and of as many as a majority needs: no breaker may be in its way.

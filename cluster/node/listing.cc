@@ -185,8 +185,7 @@ bool Listing::ask_for_names() {
     ++counters_.scans;
     fresh_.insert(node);
     const ScanRequest request = scan_request(node);
-    environment_.scan(id_, node, request,
-                      std::min(give_up_, environment_.now() + limits_.scan_timeout));
+    environment_.scan(id_, node, request, give_up_);
   }
   const bool can_advance = merge_.can_advance();
   if (can_advance && fresh_.empty()) return true;

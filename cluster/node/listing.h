@@ -28,6 +28,7 @@ struct ListingLimits {
   /// How long a majority's names wait for those of the others, whose votes would save reads;
   /// and how long a bare majority is waited for before the others are asked, too.
   Duration settle_time = std::chrono::milliseconds(20);
+  /// For a node's names, and again as long as that node makes progress.
   Duration scan_timeout = std::chrono::seconds(2);
 
   /// What a listing holds at most, decoded names being twice as large as on the wire; but for the

@@ -183,11 +183,10 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step step, M
       count_reply_values(running, 0);
       if (!ask_for_turn(handle, running, now)) return;
       // What it has seen half way at a home was most likely a write of that, and is over by now.
-      return execute(handle, running,
-                     running.home.state == HomeRange::State::held
-                         ? running.operation.begin_read()
-                         : running.operation.begin_prepare(),
-                     now);
+      if (running.home.state == HomeRange::State::held || running.operation.defers_to_writer()) {
+        return execute(handle, running, running.operation.begin_read(), now);
+      }
+      return execute(handle, running, running.operation.begin_prepare(), now);
     case Step::Kind::pause:
     case Step::Kind::read:
     case Step::Kind::prepare:

@@ -82,7 +82,7 @@ struct CoordinatorOptions {
   std::uint64_t sequence_step = 1;
   /// A round without enough answers; longer with a value (time_for_value()). Answers may have
   /// values, too: an operation that runs into it again and again waits twice as long each time.
-  /// PREPARE and ACCEPT go on while those they need have made progress within this time.
+  /// A round goes on while those that it needs have made progress within this time.
   Duration step_timeout = std::chrono::seconds(1);
   /// For stragglers behind a majority that does not agree; or three times what that has taken.
   Duration settle_time = std::chrono::milliseconds(20);

@@ -318,6 +318,24 @@ TEST_F(CoordinatorHome, ACasOnAnUnknownKeyReadsUnderThePromise) {
   EXPECT_TRUE(cluster_.result(cas).fast_path);
 }
 
+TEST_F(CoordinatorHome, AReaderElsewhereDefersToItsWritesButNotForEver) {
+  write(1);
+  const OperationHandle get = cluster_.start(outsider, ScriptedCluster::get());
+  int reads = 0;
+  while (cluster_.latest(get, 1).is<ReadRequest>() && reads < 100) {
+    for (const NodeId replica : {1, 2, 3}) {  // each is read one write later
+      const OperationHandle put = cluster_.start(1, ScriptedCluster::put(++ids_, "v"));
+      cluster_.exchange(put, {replica, replica % 3 + 1});
+      ASSERT_TRUE(cluster_.result(put).fast_path);
+      cluster_.exchange(get, {replica});
+    }
+    if (++reads == 1) cluster_.wait_out_pause();
+  }
+  EXPECT_EQ(reads, 8);
+  cluster_.run_to_end(get, {1, 2});
+  EXPECT_EQ(cluster_.value(get), "v");
+}
+
 TEST_F(CoordinatorHome, ACasThatComparesNoBytesReadsNone) {
   const OperationHandle put = cluster_.start(outsider, ScriptedCluster::put(1, "1"));
   cluster_.run_to_end(put, {1, 2});

@@ -41,8 +41,11 @@ void Coordinator::ask_spared(OperationHandle handle, Running& running, Monotonic
   const Placement& placement = request.placement;
   const bool is_read = running.stages.last.kind == RoundKind::read;
   ++(is_read ? counters_.wider_reads : counters_.wider_writes);
-  const bool lacks_value = request.wants_value && !running.operation.settled(running.nearest);
-  const ReplicaRequest read{options_.epoch, placement.range, request.key, ReadRequest{lacks_value}};
+  // A get needs the value once; a CAS compares with whichever answer is the newest.
+  const bool want_value = request.kind == OperationKind::cas
+                              ? request.expected.needs_value()
+                              : request.wants_value && !running.operation.settled(running.nearest);
+  const ReplicaRequest read{options_.epoch, placement.range, request.key, ReadRequest{want_value}};
   for (std::size_t i = 0; i < placement.replicas.count; ++i) {
     const NodeId node = placement.replicas.nodes[i];
     if (!running.spared.test(i)) {

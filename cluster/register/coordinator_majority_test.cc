@@ -136,6 +136,7 @@ class CoordinatorWrites : public ::testing::Test {
   CoordinatorWrites() {
     cluster_.add_coordinator(home, CoordinatorOptions{});
     cluster_.run_to_end(start(), {1, 2, 3});  // takes the range
+    cluster_.exchange_range(home, {3});
     cluster_.forget_messages();
   }
   OperationHandle start() { return cluster_.start(home, ScriptedCluster::put(++writes_, "value")); }
@@ -150,6 +151,26 @@ class CoordinatorWrites : public ::testing::Test {
   ScriptedCluster cluster_;
   std::uint64_t writes_ = 0;
 };
+
+TEST_F(CoordinatorWrites, ACasReadsWhereTheLastWriteIs) {
+  cluster_.exchange(start(), {1, 2});
+  cluster_.forget_messages();
+  const OperationHandle cas = cluster_.start(home, ScriptedCluster::cas(9, std::nullopt, "new"));
+  cluster_.exchange(cas, {1, 2});
+  EXPECT_EQ(cluster_.error(cas), ErrorCode::precondition_failed);
+  EXPECT_EQ(cluster_.sent_count(), 2u);
+}
+
+// A record without its bytes would match.
+TEST_F(CoordinatorWrites, WhoStandsInSendsTheBytesThatACasCompares) {
+  cluster_.exchange(start(), {2, 3});
+  cluster_.forget_messages();
+  const OperationHandle cas = cluster_.start(home, ScriptedCluster::cas(9, "", "new"));
+  cluster_.exchange(cas, {1, 2, 3});
+  ASSERT_TRUE(cluster_.finished(cas));
+  EXPECT_EQ(cluster_.error(cas), ErrorCode::precondition_failed);
+  EXPECT_TRUE(std::get<ReadRequest>(cluster_.latest(cas, 3).request.body).want_value);
+}
 
 TEST_F(CoordinatorWrites, AMajorityIsWaitedForAndTheOthersHaveTime) {
   const OperationHandle put = start();

@@ -41,6 +41,21 @@ TEST_F(SlowRound, NeitherPrepareNorAcceptIsBegunAgain) {
   EXPECT_EQ(cluster_.error(write), ErrorCode::ok);
 }
 
+TEST_F(SlowRound, NorAReadThatHasAskedEverybody) {
+  cluster_.start(outsider, ScriptedCluster::get(), 1h);
+  cluster_.advance(100ms);
+  ASSERT_EQ(cluster_.sent_count(), 3u);
+  EXPECT_FALSE(sends_again_beside({1, 2}));
+  EXPECT_TRUE(sends_again_beside({1}));
+}
+
+TEST_F(SlowRound, AStaleReadGoesOnToThoseThatItHasNotAsked) {
+  OperationRequest request = ScriptedCluster::get();
+  request.level = Level::stale_one;
+  cluster_.start(outsider, request, 1h);
+  EXPECT_TRUE(sends_again_beside({2, 3}));
+}
+
 TEST_F(SlowRound, UntilTooFewMakeProgress) {
   put();
   EXPECT_FALSE(sends_again_beside({1, 2}));

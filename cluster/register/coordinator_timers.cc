@@ -59,10 +59,10 @@ void Coordinator::on_range_timer(RangeToken token, HomeRange& home, MonotonicTim
 }
 
 // Another round would stand behind this one on the same links, and bring its values again
-// (ADR 0044). Not so with reads: the next one asks replicas that this one has not.
+// (ADR 0044). Not so with a stale read: the next one asks replicas that this one has not.
 bool Coordinator::is_majority_on_its_way(const Running& running, MonotonicTime now) const {
-  if (running.stages.last.kind == RoundKind::read) return false;
   const Operation& operation = running.operation;
+  if (operation.request().level == Level::stale_one) return false;
   const ReplicaSet& replicas = operation.request().placement.replicas;
   std::size_t granted = 0, coming = 0;
   for (std::size_t i = 0; i < replicas.count; ++i) {

@@ -66,6 +66,7 @@ Step Operation::begin_home_read(const Ballot& home) {
   // This round copies no record: whatever has to be chosen again is found anew by a PREPARE.
   step.want_values = request_.expected.needs_value();
   step.no_values = !step.want_values;
+  step.majority_first = true;
   return step;
 }
 
@@ -204,8 +205,16 @@ Step Operation::on_reply(std::size_t replica, const ReplicaReply& reply) {
     votes_[replica] = Vote::refused;
   }
   keep(replica, reply);
+  if (phase_ == Phase::reading) look_for_writer(reply.record.ballot);
   if (phase_ != Phase::accepting) floor_ = std::max(floor_, reply.purge_floor);
   return advance();
+}
+
+// A home's writes differ in their sequence. To be wrong about others costs only time.
+void Operation::look_for_writer(const Ballot& reported) noexcept {
+  if (reported.sequence <= sequence_seen_) return;
+  sequence_seen_ = reported.sequence;
+  has_seen_writer_ = reads_ > 1;
 }
 
 Step Operation::on_no_reply(std::size_t replica) {
@@ -318,7 +327,7 @@ Step Operation::advance_reading() {
   if (!all_settled()) return enough ? hurry() : Step{};
   // Rule 18: ask once more before preparing, which would take the key from its home.
   if (!enough || reads_ < 2) return pause_before_read();
-  return prepare();
+  return has_turn_ && defers_to_writer() ? read(true) : prepare();
 }
 
 Step Operation::advance_stale_reading() {
@@ -369,7 +378,8 @@ Step Operation::advance_home_reading() {
     if (answers().agreed_newest(replicas.majority()) != nullptr && !attempted()) {
       return finish(ErrorCode::precondition_failed, newest);
     }
-    return prepare();
+    // Most likely one of them is only behind, and the next answer spares two writes to all disks.
+    return all_settled() ? prepare() : hurry();
   }
   if (all_settled()) return prepare();
   return is_contested() ? hurry() : Step{};

@@ -161,6 +161,12 @@ class Operation {
   bool useless(std::size_t replica) const noexcept {
     return votes_[replica] == Vote::refused || votes_[replica] == Vote::lost;
   }
+  /// Of a get without agreement: the key has changed under its eyes, so a writer is at work, and
+  /// another look is worth more than a PREPARE that would throw that one back (rule 18).
+  bool defers_to_writer() const noexcept {
+    constexpr std::uint32_t reads_max = 8;
+    return has_seen_writer_ && reads_ < reads_max;
+  }
   /// A majority has accepted, and it goes on only because its level is `all`.
   bool waits_for_all() const noexcept {
     return request_.level == Level::all && phase_ == Phase::accepting &&
@@ -233,6 +239,7 @@ class Operation {
   const Record* with_value(const Record& wanted) const;
   bool lacks_value(const Record& newest) const;
   Step hurry() const;
+  void look_for_writer(const Ballot& reported) noexcept;
   void note_rounds(const ReplicaReply& reply);
   void keep(std::size_t replica, const ReplicaReply& reply);
   Record proposal_on(const Ballot& base, const Ballot& at) const;
@@ -254,7 +261,9 @@ class Operation {
   std::uint64_t round_seen_;
   Ballot floor_;  // the largest purge floor seen in this step (rule 6)
   std::uint32_t reads_ = 0;
-  std::uint32_t rounds_lost_ = 0;  // to other proposers
+  std::uint32_t rounds_lost_ = 0;    // to other proposers
+  std::uint64_t sequence_seen_ = 0;  // the highest of a ballot that its reads have found
+  bool has_seen_writer_ = false;
   bool has_turn_ = false;
   bool asked_ = false;        // some message was sent
   bool quorum_seen_ = false;  // a majority answered some step

@@ -138,10 +138,20 @@ TEST_F(OperationHome, AnAgreedMismatchFailsTheCas) {
 }
 
 TEST_F(OperationHome, AMismatchWithoutAgreementIsNoFailureYet) {
-  SeenOperation op = operation(cas("old", "new"));
-  op.begin_home_read(home_);
-  const SeenStep next = both(op, promised(value_record(foreign(1), "else", 1)), promised_absent());
-  EXPECT_EQ(next.kind, Step::Kind::prepare);
+  const ReplicaReply other = promised(value_record(foreign(1), "else", 1));
+  const auto split = [&] {
+    SeenOperation op = operation(cas("old", "new"));
+    op.begin_home_read(home_);
+    const SeenStep next = both(op, other, promised_absent());
+    EXPECT_EQ(next.kind, Step::Kind::wait);
+    EXPECT_TRUE(next.hurry);
+    return op;
+  };
+  EXPECT_EQ(split().on_timeout().kind, Step::Kind::prepare);
+  EXPECT_EQ(split().on_no_reply(2).kind, Step::Kind::prepare);
+  EXPECT_EQ(split().on_reply(2, promised_absent()).kind, Step::Kind::prepare);
+  EXPECT_EQ(split().on_reply(2, holds(other.record)).kind, Step::Kind::prepare) << "not promised";
+  EXPECT_EQ(split().on_reply(2, other).result.error, ErrorCode::precondition_failed);
 }
 
 // ---- rule 15: RESOLVE -------------------------------------------------------------------------

@@ -1,6 +1,7 @@
 // Links that carry less than the limits of time and of bytes would have it (ADR 0044).
 #include <gtest/gtest.h>
 
+#include "protocol/list_messages.h"
 #include "sim/full_stack/testing/with_clients.h"
 
 namespace grey::sim::full_stack {
@@ -10,15 +11,26 @@ using transport::sim::HostId;
 
 class SlowLinks : public WithClients {
  protected:
+  explicit SlowLinks(std::size_t nodes = 3) : WithClients(nodes) {}
   void SetUp() override { ASSERT_TRUE(w.start()); }
 
   /// Between it and each node, both ways.
   void slow_down(HostId host, std::uint64_t bytes_per_s, transport::sim::NetworkOptions link = {}) {
     link.bandwidth_bytes_per_s = bytes_per_s;
-    for (const HostId node : {1, 2, 3}) {
+    for (HostId node = 1; node <= w.processes.size(); ++node) {
       w.world.set_link_options(host, node, link);
       w.world.set_link_options(node, host, link);
     }
+  }
+  void list(OperationTable& table, bool with_values) {
+    auto page = request(OperationType::list, "");
+    page->list = {.after = {}, .keys_max = 1000, .with_values = with_values};
+    start(table, std::move(page));
+  }
+  std::size_t keys_listed() const {
+    protocol::ListReply page;
+    EXPECT_EQ(protocol::decode(last_got, {}, page), ErrorCode::ok);
+    return page.entries.size();
   }
   /// The first client, which has put key 1.
   OperationTable& client_with_value(std::size_t bytes) {
@@ -107,6 +119,36 @@ TEST_F(SlowLinks, AnAnswerThatOnlyTricklesLeavesTimeToAskAnotherNode) {
     EXPECT_EQ(ends(), (Ends{{"ok", 1}})) << node;
     w.world.set_link_options(node, first_client_host, {});
   }
+}
+
+TEST_F(SlowLinks, NamesThatTravelForSecondsAreListed) {
+  OperationTable& table = connect();
+  put(table, 1000, 1);
+  ASSERT_EQ(ends(), (Ends{{"ok", 1000}}));
+  w.world.run_for(10s);
+  for (const HostId node : {1, 2, 3}) slow_down(node, 80'000, {.window_bytes = 4096});
+  const std::uint64_t before = admitted();
+  for (int i = 0; i < 4; ++i) list(table, false);
+  EXPECT_EQ(ends(), (Ends{{"ok", 4}}));
+  EXPECT_EQ(keys_listed(), 1000u);
+  EXPECT_EQ(admitted() - before, 4u);
+}
+
+class SlowLinksOfFive : public SlowLinks {
+ protected:
+  SlowLinksOfFive() : SlowLinks(5) {}
+};
+
+TEST_F(SlowLinksOfFive, ValuesThatTheListingNodeLacksAreWaitedFor) {
+  OperationTable& table = connect();
+  put(table, 40, 20'000);
+  ASSERT_EQ(ends(), (Ends{{"ok", 40}}));
+  w.world.run_for(10s);
+  for (const HostId node : {1, 2, 3, 4, 5}) slow_down(node, 400'000);
+  for (int i = 0; i < 6; ++i) list(table, true);
+  EXPECT_EQ(ends(), (Ends{{"ok", 6}}));
+  EXPECT_EQ(keys_listed(), 40u);
+  EXPECT_EQ(prepares(), 0u);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// A fixture: three simulated nodes, and as many clients of the library as a test wants.
+// A fixture: simulated nodes, and as many clients of the library as a test wants.
 #pragma once
 #include <gtest/gtest.h>
 
@@ -21,10 +21,13 @@ class WithClients : public ::testing::Test {
  protected:
   static constexpr transport::sim::HostId first_client_host = 100;
 
+  explicit WithClients(std::size_t nodes = 3) : w(1, {}, {}, nodes) {}
+
   /// One that has just begun to connect.
   OperationTable& new_client() {
     const auto number = static_cast<std::uint32_t>(clients_.size());
     client::Config config = simulated_client_config(number, w.topology, w.random);
+    config.tenant = tenant.value_or(config.tenant);
     config.flow.submit_attempt = write_attempt_timeout.value_or(config.flow.submit_attempt);
     OperationTable& table = *clients_.emplace_back(std::make_unique<OperationTable>(
         w.world.transport(first_client_host + number), std::move(config)));
@@ -36,13 +39,33 @@ class WithClients : public ::testing::Test {
     w.world.run_for(50ms);
     return table;
   }
+  /// To be filled in further, and started.
+  client::RequestPtr request(OperationType type, Bytes key) {
+    return client::make_request(
+        type, std::move(key), [this, id = ++last_id](const client::FlowResult& result, Bytes got) {
+          --open;
+          ++ends_[error_name(result.code)];
+          ended.push_back(id);
+          last_got = std::move(got);
+        });
+  }
+  void start(OperationTable& table, client::RequestPtr latest, Duration timeout = 10s) {
+    ++open;
+    table.start(last_id, std::move(latest), w.world.now(), w.world.now() + timeout);
+  }
   /// Each to a key of its own: the operation's id.
   void put(OperationTable& table, int count, std::size_t bytes, Duration timeout = 10s) {
     const SharedBytes value(Bytes(bytes, 'v'));
-    for (int i = 0; i < count; ++i) start(table, OperationType::put, last_id + 1, value, timeout);
+    for (int i = 0; i < count; ++i) {
+      auto write = request(OperationType::put, std::to_string(last_id + 1));
+      write->value = value;
+      start(table, std::move(write), timeout);
+    }
   }
   void get(OperationTable& table, int count, std::uint64_t key, Duration timeout = 10s) {
-    for (int i = 0; i < count; ++i) start(table, OperationType::get, key, {}, timeout);
+    for (int i = 0; i < count; ++i) {
+      start(table, request(OperationType::get, std::to_string(key)), timeout);
+    }
   }
   Ends ends() {
     EXPECT_TRUE(w.world.run_until([this] { return open == 0; }, 60s));
@@ -58,28 +81,21 @@ class WithClients : public ::testing::Test {
     for (const auto& p : w.processes) all += p->node().store().coordinator().counters().fast_writes;
     return all;
   }
+  std::uint64_t prepares() {
+    std::uint64_t all = 0;
+    for (const auto& p : w.processes) all += p->node().store().coordinator().counters().prepares;
+    return all;
+  }
 
   cluster::testing::NodeWorld w;
   std::optional<Duration> write_attempt_timeout;  // of later clients
+  std::optional<Bytes> tenant;                    // likewise
   std::uint64_t last_id = 0;
   int open = 0;
   std::vector<std::uint64_t> ended;  // ids
+  Bytes last_got;
 
  private:
-  void start(OperationTable& table, OperationType type, std::uint64_t key, const SharedBytes& value,
-             Duration timeout) {
-    ++open;
-    auto request = client::make_request(
-        type, std::to_string(key),
-        [this, id = ++last_id](const client::FlowResult& result, const Bytes&) {
-          --open;
-          ++ends_[error_name(result.code)];
-          ended.push_back(id);
-        });
-    request->value = value;
-    table.start(last_id, std::move(request), w.world.now(), w.world.now() + timeout);
-  }
-
   Ends ends_;
   std::vector<std::unique_ptr<OperationTable>> clients_;
 };
