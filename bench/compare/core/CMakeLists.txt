@@ -1,1 +1,1 @@
-grey_module(compare_core DEPS base html LIBS nlohmann_json::nlohmann_json)
+grey_module(compare_core DEPS base html LIBS Boost::headers nlohmann_json::nlohmann_json)

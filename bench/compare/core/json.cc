@@ -10,7 +10,9 @@ using nlohmann::ordered_json;
 
 ordered_json json_of(const Spread& spread) {
   if (spread.rounds == 0) return nullptr;
-  return {{"median", spread.median}, {"least", spread.least}, {"most", spread.most}};
+  ordered_json out = {{"median", spread.median}, {"least", spread.least}, {"most", spread.most}};
+  if (spread.median_between) out["median_between"] = *spread.median_between;
+  return out;
 }
 
 ordered_json json_of(const Contestant& contestant) {

@@ -1,6 +1,7 @@
 #include "bench/compare/core/report.h"
 
 #include <algorithm>
+#include <boost/math/distributions/binomial.hpp>
 #include <cmath>
 #include <limits>
 #include <optional>
@@ -18,13 +19,24 @@ const std::vector<double>& curve_percents() {
   return percents;
 }
 
+// By ranks alone: each round is below the true median as a coin falls heads (Le Boudec, Performance
+// Evaluation of Computer and Communication Systems, theorem 2.1).
+static std::optional<std::pair<double, double>> median_between(const std::vector<double>& sorted) {
+  constexpr double risk_on_each_side = 0.025;
+  const boost::math::binomial heads(static_cast<double>(sorted.size()), 0.5);
+  std::size_t left_out = 0;
+  while (cdf(heads, static_cast<double>(left_out + 1)) <= risk_on_each_side) ++left_out;
+  if (left_out == 0) return std::nullopt;
+  return std::pair(sorted[left_out], sorted[sorted.size() - 1 - left_out]);
+}
+
 Spread spread_of(std::vector<double> values) {
   if (values.empty()) return {};
   std::sort(values.begin(), values.end());
   const std::size_t middle = values.size() / 2;
   const double median =
       values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
-  return {median, values.front(), values.back(), values.size()};
+  return {median, values.front(), values.back(), values.size(), median_between(values)};
 }
 
 const Contestant* Row::find(const std::string& contestant) const noexcept {

@@ -3,6 +3,7 @@
 // the machine; what is told is the median of the rounds, with the least and the most. Pure.
 #pragma once
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -49,6 +50,9 @@ const std::vector<double>& curve_percents();
 struct Spread {
   double median = 0, least = 0, most = 0;
   std::size_t rounds = 0;  // 0: nothing was measured
+  /// Where the median of very many rounds lies, with 95 % confidence or more if rounds are
+  /// independent. Unlike the least and the most it narrows with their number. None below nine.
+  std::optional<std::pair<double, double>> median_between = {};
   friend bool operator==(const Spread&, const Spread&) = default;
 };
 Spread spread_of(std::vector<double> values);

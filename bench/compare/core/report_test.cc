@@ -33,6 +33,20 @@ TEST(Spread, MedianOfOddAndEvenCounts) {
   EXPECT_EQ(spread_of(std::vector<double>{}), Spread{});
 }
 
+// The ranks are those of the sign test's tables.
+TEST(Spread, TheMedianIsKnownBetterWithMoreRounds) {
+  const auto of_ranks = [](int rounds) {
+    std::vector<double> ranks;
+    for (; rounds > 0; --rounds) ranks.push_back(rounds);
+    return spread_of(std::move(ranks));
+  };
+  EXPECT_EQ(of_ranks(1).median_between, std::nullopt);
+  EXPECT_EQ(of_ranks(8).median_between, std::nullopt);
+  EXPECT_EQ(of_ranks(20).median_between, std::pair(6.0, 15.0));
+  EXPECT_EQ(of_ranks(100).median_between, std::pair(40.0, 61.0));
+  EXPECT_EQ(figure(of_ranks(9)), "5.00 (1.00–9.00); median 2.00–8.00 at 95 %");
+}
+
 TEST(Pauses, SayHowLateAThousandthOfAllMomentsIs) {
   using std::chrono::milliseconds;
   const Pauses pauses =

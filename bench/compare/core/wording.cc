@@ -68,7 +68,13 @@ static std::string with_spread(const std::string& average, const Spread& spread)
   return average + " (" + figure(spread.least) + "–" + figure(spread.most) + ")";
 }
 
-std::string figure(const Spread& spread) { return with_spread(figure(spread.median), spread); }
+std::string figure(const Spread& spread) {
+  std::string out = with_spread(figure(spread.median), spread);
+  if (const auto& between = spread.median_between) {
+    out += "; median " + figure(between->first) + "–" + figure(between->second) + " at 95 %";
+  }
+  return out;
+}
 
 std::string cell(const Contestant& contestant, const Column& column) {
   const Spread spread = spread_of(contestant, column.measure);
