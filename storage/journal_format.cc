@@ -7,6 +7,7 @@
 
 #include "base/endian.h"
 #include "base/hash.h"
+#include "base/prefetch.h"
 
 namespace grey::storage {
 namespace {
@@ -92,8 +93,22 @@ std::size_t stored_group_bytes(std::size_t data_bytes) noexcept {
 
 void store_group(const JournalGroup& group, std::uint64_t at, char* into) {
   char* const end = into + stored_group_bytes(group.data.size());
+  // A sector is summed while the cache has it and the next ones are fetched. But not at once: to
+  // read what has just been stored, in other pieces, waits for those stores.
+  constexpr std::ptrdiff_t summed_behind_bytes = 2 * sector_bytes;
+  constexpr std::ptrdiff_t fetched_ahead_bytes = 4 * sector_bytes;
+  char* unsummed = into;
+  const auto sum_next = [&] {
+    store_be(unsummed, sum_of_sector(unsummed, at));
+    unsummed += sector_bytes;
+    at += sector_bytes;
+  };
   ByteView rest = group.data;
   for (char* sector = into; sector != end; sector += sector_bytes) {
+    if (end - sector > fetched_ahead_bytes) {
+      prefetch_following(sector, sector_bytes, fetched_ahead_bytes);
+      prefetch_following(rest.data(), content_bytes, fetched_ahead_bytes);
+    }
     char* content = sector + sector_head_bytes;
     if (sector == into) {
       store_be(content, group.oldest_needed);
@@ -107,11 +122,9 @@ void store_group(const JournalGroup& group, std::uint64_t at, char* into) {
     std::memset(content + size, 0, room - size);
     rest.remove_prefix(size);
     store_be(sector + number_at, group.number);
+    if (sector - unsummed >= summed_behind_bytes) sum_next();
   }
-  // Afterwards: to read what has just been stored, in other pieces, waits until the cache has it.
-  for (char* sector = into; sector != end; sector += sector_bytes, at += sector_bytes) {
-    store_be(sector, sum_of_sector(sector, at));
-  }
+  while (unsummed != end) sum_next();
 }
 
 std::uint64_t content_place(std::uint64_t group_at, std::uint64_t in_data) noexcept {
