@@ -31,9 +31,9 @@ std::uint64_t total_bytes_of(const std::vector<KeptValue>& values) {
 
 }  // namespace
 
-ValueCleaner::ValueCleaner(const Target& target, Duration interval)
+ValueCleaner::ValueCleaner(const Target& target, Intervals intervals)
     : to_(target),
-      interval_(interval),
+      intervals_(intervals),
       files_seen_(target.kept.added()),
       looks_due_(target.kept.count()),
       thread_([this] { run(); }) {}
@@ -49,7 +49,7 @@ ValueCleaner::~ValueCleaner() {
 
 void ValueCleaner::run() {
   give_way(ProcessorShare::third);
-  while (rest(interval_)) {
+  while (rest(intervals_.round)) {
     std::optional<std::uint64_t> file;
     do {
       look_around();
@@ -209,7 +209,17 @@ void ValueCleaner::give_back() {
   if (!leaving_.empty() && reads_.expired() && remove_lists(leaving_)) {
     for (const std::uint64_t number : std::exchange(leaving_, {})) to_.kept.release(number);
   }
+  remove_surplus();
+}
+
+/// Only now and then. Files become free in waves, one after each flush, and under steady load the
+/// journal wants them all before the next; a new file costs the device more than one that it has.
+/// The first time is at once: the node may have stopped for want of room.
+void ValueCleaner::remove_surplus() {
+  const Duration now = std::chrono::nanoseconds(to_.database.GetEnv()->NowNanos());
+  if (now < next_removal_) return;
   while (const auto surplus = to_.kept.take_surplus()) {
+    next_removal_ = now + intervals_.removal;
     to_.database.GetFileSystem()
         ->DeleteFile(journal_path(to_.database.GetName(), *surplus), rocksdb::IOOptions(), nullptr)
         .PermitUncheckedError();

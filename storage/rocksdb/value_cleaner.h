@@ -33,8 +33,11 @@ class ValueCleaner {
     Committer& committer;
     KeptFiles& kept;
   };
-  /// `interval`: between two rounds.
-  ValueCleaner(const Target& target, Duration interval);
+  struct Intervals {
+    Duration round;
+    Duration removal;  // of free files that are too many
+  };
+  ValueCleaner(const Target& target, Intervals intervals);
   ~ValueCleaner();
   ValueCleaner(const ValueCleaner&) = delete;
   ValueCleaner& operator=(const ValueCleaner&) = delete;
@@ -53,10 +56,11 @@ class ValueCleaner {
   bool move(std::vector<KeptValue> values);
   bool write(WriteBatch batch, std::vector<Bytes> expected);
   void give_back();
+  void remove_surplus();
   bool remove_lists(const std::vector<std::uint64_t>& numbers) const;
 
   const Target to_;
-  const Duration interval_;
+  const Intervals intervals_;
   std::mutex mutex_;
   std::condition_variable wake_;
   bool stopping_ = false;
@@ -70,6 +74,7 @@ class ValueCleaner {
   std::vector<std::uint64_t> unused_;   // files that nothing refers to
   std::vector<std::uint64_t> leaving_;  // the same, as soon as reads_ are over
   std::weak_ptr<const void> reads_;
+  Duration next_removal_{};  // by RocksDB's steady clock
 
   std::thread thread_;  // last: it uses all of the above
 };

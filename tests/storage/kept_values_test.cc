@@ -18,6 +18,7 @@ class KeptValues : public RocksDbFixture {
 
   KeptValues() {
     options_.journal_bytes_max = 8 * file_bytes;
+    options_.file_removal_interval = std::chrono::milliseconds(1);
     options_.value_check_interval = std::chrono::microseconds(200);
   }
 
@@ -137,6 +138,23 @@ TEST_F(KeptValues, GiveAllRoomBackWhenTheyAreRemoved) {
   EXPECT_EQ(read("k1"), "absent");
 }
 
+TEST_F(KeptValues, LeaveTheirFilesToThoseThatComeSoon) {
+  options_.file_removal_interval = std::chrono::hours(1);
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  const auto files_of_a_wave = [this] {
+    put_all(600, 0);
+    std::vector<std::string> written = files(".journal");
+    for (int i = 0; i < 600; ++i) change("k" + std::to_string(i), "s");
+    while (!files(".kept").empty()) change("small", "s");
+    return written;
+  };
+  files_of_a_wave();  // the first removal does not wait
+  const std::vector<std::string> written = files_of_a_wave();
+  engine_.reset();
+  ASSERT_GT(written.size(), 2 * files_enough);
+  for (const std::string& file : written) ASSERT_TRUE(std::filesystem::exists(file)) << file;
+}
+
 // The node stopped after the cleaner had removed the lists, and before it had removed the files.
 TEST_F(KeptValues, GiveRoomBackThatWasFreeAtAStart) {
   options_.value_check_interval = std::chrono::hours(1);
@@ -148,6 +166,7 @@ TEST_F(KeptValues, GiveRoomBackThatWasFreeAtAStart) {
   for (const std::string& list : files(".kept")) std::filesystem::remove(list);
   ASSERT_GT(files(".journal").size(), files_enough);
 
+  options_.file_removal_interval = std::chrono::hours(1);
   options_.value_check_interval = std::chrono::microseconds(200);
   ASSERT_EQ(reopening(), ErrorCode::ok);
   await_files(files_enough);
