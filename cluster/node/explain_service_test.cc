@@ -232,6 +232,31 @@ TEST(ExplainService, WhatIsNoQuestionIsRefused) {
   EXPECT_EQ(w.explain(*client, "key", "").code, ErrorCode::tenant_invalid);
 }
 
+TEST(ExplainService, APeersMalformedQuestionIsRefused) {
+  ExplainWorld w;
+  ASSERT_TRUE(w.start());
+  w.process(2).kill();
+  const auto peer = w.connect(50, 1, w.node_session(2, 1));
+  w.world.run_for(100ms);
+  const auto describe = [&](const Bytes& body) {
+    Ended ended;
+    w.call(*peer, peer_method::describe, body, {}, &ended);
+    EXPECT_TRUE(w.run_until_ended() && ended.answered);
+    return ended.code;
+  };
+  const auto about = [&](ByteView key) {
+    Bytes body;
+    const KeyName name = KeyName::make("test", key, token_of("test", key));
+    const RangeToken range = w.process(1).node().store().placement_of(name).range;
+    encode_peer_request({w.topology.epoch, range, name, ReadRequest{}}, body);
+    return body;
+  };
+  EXPECT_EQ(describe("\x90"), ErrorCode::bad_request) << "[]";
+  EXPECT_EQ(describe("\x91\x94\x01\x02\x03\x04"), ErrorCode::bad_request) << "[[1, 2, 3, 4]]";
+  EXPECT_EQ(describe(about(Bytes(5000, 'k'))), ErrorCode::bad_request);
+  EXPECT_EQ(describe(about("key")), ErrorCode::ok);
+}
+
 TEST(ExplainService, ANodeMayGoWhileItIsAsked) {
   ExplainWorld w;
   ASSERT_TRUE(w.start());

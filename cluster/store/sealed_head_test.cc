@@ -110,6 +110,35 @@ TEST_F(SealedHeads, ARecordMayBeGoneOnceItsBeginningHasBeenRead) {
   EXPECT_FALSE(read.value().has_value());
 }
 
+// Its scans find what its gets do not.
+class OvertakenReader final : public storage::BlockingReader {
+ public:
+  explicit OvertakenReader(std::vector<storage::KeyValue> scanned) {
+    page_.entries = std::move(scanned);
+  }
+  Result<std::optional<Bytes>> get_beginning(ByteView, std::size_t) override { return {}; }
+  Result<storage::ScanPage> scan_beginnings(ByteView, ByteView, std::size_t, std::size_t,
+                                            std::size_t) override {
+    return page_;
+  }
+  std::vector<storage::Peeked> peek(std::span<const Bytes> keys, std::size_t) override {
+    return std::vector<storage::Peeked>(keys.size());
+  }
+
+ private:
+  storage::ScanPage page_;
+};
+
+TEST_F(SealedHeads, AScanGoesOnBehindARecordThatIsGone) {
+  const Bytes gone = record_storage_key(testing::name_of("gone"));
+  const Bytes stored = sealed_by_earlier_program(gone, record_of_size(50'000));
+  const Record next = record_of_size(10);
+  OvertakenReader reader({{gone, stored.substr(0, record_beginning_bytes)}, {key_, sealed(next)}});
+  const RecordPage page = scan_records(reader, {{0, 9}, {}, {}}, 10).value();
+  ASSERT_EQ(page.records.size(), 1u);
+  EXPECT_EQ(page.records[0].digest, record_digest(name_, next));
+}
+
 // Mending erases the key's promise: none may be given between the fault and that.
 TEST_F(SealedHeads, ADamagedValueBehindASoundHeadHasNoVoteAndIsMended) {
   const Record record = record_of_size(50'000);
