@@ -10,8 +10,9 @@ namespace {
 
 // Larger values are not copied, but travel by themselves.
 constexpr std::size_t value_bytes_max = 4096;
-// Well below what would have to be cut into chunks.
-constexpr std::size_t group_bytes_max = 32u << 10;
+// Each is likely to cost its replica a write of the disk. Well below what would have to be cut into
+// chunks.
+constexpr std::size_t group_bytes_max = 56u << 10;
 constexpr std::size_t group_messages_max = 256;
 constexpr Duration unhurried_max = std::chrono::milliseconds(10);
 
@@ -60,7 +61,10 @@ void RequestGroups::append(Open& group, const RequestId& id, const ReplicaReques
   }
 }
 
-void RequestGroups::hurry(NodeId to) { hurry(open_group(to)); }
+void RequestGroups::hurry(NodeId to) {
+  Open& group = open_group(to);
+  if (!group.ids.empty()) send(group);
+}
 
 void RequestGroups::hurry(Open& group) {
   if (group.ids.empty()) return;

@@ -48,7 +48,7 @@ class RequestGroups final : private rpc::CallSink {
   void add(NodeId to, const RequestId& id, const ReplicaRequest& request, bool bypass_breaker);
   void add_unhurried(NodeId to, const RequestId& id, const ReplicaRequest& request,
                      bool bypass_breaker);
-  /// What there is for the peer leaves with this turn.
+  /// The writes that there are for the peer leave now, ahead of a read that is to find them.
   void hurry(NodeId to);
   /// What there is for anybody leaves now.
   void send_all();

@@ -138,7 +138,6 @@ TEST_F(RequestGroupsTest, WhatNobodyWaitsForLeavesWithTheNextThatSomebodyDoes) {
   EXPECT_EQ(methods_in(sent_[0]).size(), 3u);
   groups_.hurry(3);
   groups_.hurry(2);  // there is nothing for it
-  pass(Duration(1));
   ASSERT_EQ(sent_.size(), 2u);
   EXPECT_EQ(sent_[1].to, 3u);
   for (int i = 0; i < 1000; ++i) add_unhurried(2, prepare("key"));
@@ -150,14 +149,14 @@ TEST_F(RequestGroupsTest, WhatNobodyWaitsForLeavesWithTheNextThatSomebodyDoes) {
 }
 
 TEST_F(RequestGroupsTest, AFullGroupDoesNotWaitForTheEndOfTheTurn) {
-  for (int i = 0; i < 40; ++i) add(2, accept("key", 4096));
+  for (int i = 0; i < 70; ++i) add(2, accept("key", 4096));
   EXPECT_GT(sent_.size(), 3u);
   for (const Sent& sent : sent_) EXPECT_LT(sent.body.size(), 64u << 10);
   for (int i = 0; i < 1000; ++i) add(2, prepare("key"));
   executor_.run_until_idle();
   std::size_t messages = 0;
   for (const Sent& sent : sent_) messages += methods_in(sent).size();
-  EXPECT_EQ(messages, 1040u);
+  EXPECT_EQ(messages, 1070u);
 }
 
 TEST_F(RequestGroupsTest, AnswersFindTheirOperationsInAnyOrder) {
