@@ -1,7 +1,7 @@
 grey_module(cluster_register DEPS base flowcontrol
   HOT acceptor.cc agreement.cc coordinator.cc coordinator_cut_off.cc coordinator_homes.cc
       coordinator_majority.cc coordinator_room.cc coordinator_timers.cc coordinator_turns.cc home.cc
-      operation.cc record_codec.cc)
+      operation.cc operation_get.cc record_codec.cc)
 
 # The same sources with bugs to plant, and the schedules that must then go wrong.
 file(GLOB register_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)

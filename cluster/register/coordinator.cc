@@ -250,6 +250,7 @@ std::optional<ReplicaReply> Coordinator::send_step(OperationHandle handle, Runni
   const ReplicaSet& replicas = request.placement.replicas;
   ReplicaRequest message{options_.epoch, request.placement.range, request.key, {}};
   const std::size_t nearest = nearest_of(request.placement);
+  running.round = step;
   running.nearest = static_cast<std::uint8_t>(nearest);
   if (step.kind == Step::Kind::prepare) {
     ++counters_.prepares;
@@ -286,7 +287,7 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
     return (!step.nearest_only || i == nearest) && !running.spared.test(i);
   };
   const auto read_at = [&](std::size_t i, bool likely_at_hand) {
-    return ReadRequest{!step.no_values && (step.want_values || i == nearest), likely_at_hand};
+    return ReadRequest{step.asks_for_value(i == nearest), likely_at_hand};
   };
   const auto self = static_cast<std::size_t>(replicas.index_of(options_.self));
   const bool asks_own = self < replicas.count && is_asked(self);
@@ -294,6 +295,8 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
   std::optional<ReplicaReply> own = asks_own ? environment_.read_own(message) : std::nullopt;
   for (std::size_t i = 0; i < replicas.count; ++i) {
     if (!is_asked(i) || (own && i == self)) continue;
+    // One that is not among the first may have yet to get this node's last writes.
+    if (!step.majority_first && !step.nearest_only) environment_.hurry(replicas.nodes[i]);
     message.body = read_at(i, own && step.majority_first);
     environment_.send(replicas.nodes[i], id, message);
   }

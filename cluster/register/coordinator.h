@@ -245,6 +245,7 @@ class Coordinator final : private BallotSource {
     bool is_round = false;  // what is due is the end of a round's patience
     std::uint8_t rounds_timed_out = 0;
     std::uint8_t nearest = 0;  // of the current round
+    Step round = {};           // what it asks
     std::uint32_t step = 0;
     NameHash in_home_keys = {}, in_turns = {};  // of its key, once it has asked for the turn
     bool is_in_line = false;

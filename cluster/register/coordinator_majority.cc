@@ -39,12 +39,10 @@ std::bitset<ReplicaSet::capacity> Coordinator::spared_by(const Step& step,
 void Coordinator::ask_spared(OperationHandle handle, Running& running, MonotonicTime now) {
   const OperationRequest& request = running.operation.request();
   const Placement& placement = request.placement;
-  const bool is_read = running.stages.last.kind == RoundKind::read;
+  const bool is_read = running.round.kind == Step::Kind::read;
   ++(is_read ? counters_.wider_reads : counters_.wider_writes);
-  // A get needs the value once; a CAS compares with whichever answer is the newest.
-  const bool want_value = request.kind == OperationKind::cas
-                              ? request.expected.needs_value()
-                              : request.wants_value && !running.operation.settled(running.nearest);
+  const bool replaces_nearest = !running.operation.settled(running.nearest);
+  const bool want_value = running.round.asks_for_value(replaces_nearest);
   const ReplicaRequest read{options_.epoch, placement.range, request.key, ReadRequest{want_value}};
   for (std::size_t i = 0; i < placement.replicas.count; ++i) {
     const NodeId node = placement.replicas.nodes[i];

@@ -30,11 +30,6 @@ std::size_t Operation::reply_value_bytes() const noexcept {
   return bytes;
 }
 
-Step Operation::begin_read() {
-  GREY_CHECK(request_.kind == OperationKind::get);
-  return request_.level == Level::stale_one ? stale_read() : read(reads_ > 0);
-}
-
 Step Operation::begin_prepare() { return prepare(); }
 
 Step Operation::begin_home_accept(const Ballot& home, const Record* cached) {
@@ -67,25 +62,6 @@ Step Operation::begin_home_read(const Ballot& home) {
   step.want_values = request_.expected.needs_value();
   step.no_values = !step.want_values;
   step.majority_first = true;
-  return step;
-}
-
-Step Operation::read(bool want_values) {
-  ++reads_;
-  Step step = enter(Phase::reading, Step::Kind::read);
-  step.want_values = want_values;
-  step.no_values = !request_.wants_value;
-  step.majority_first = reads_ == 1 && request_.level == Level::majority;
-  return step;
-}
-
-// The nearest replica first; if it cannot, whoever answers first.
-Step Operation::stale_read() {
-  ++reads_;
-  Step step = enter(Phase::stale_reading, Step::Kind::read);
-  step.want_values = true;
-  step.no_values = !request_.wants_value;
-  step.nearest_only = reads_ == 1;
   return step;
 }
 
@@ -149,14 +125,6 @@ Step Operation::pause() {
   return step;
 }
 
-Step Operation::pause_before_read() {
-  next_read_ = true;
-  Step step = enter(Phase::pausing, Step::Kind::pause);
-  step.hurry = true;
-  step.tries = reads_;
-  return step;
-}
-
 Step Operation::finish(ErrorCode error, const Record& record) {
   ended_in_ = std::exchange(phase_, Phase::idle);
   outcome_ = error;
@@ -210,13 +178,6 @@ Step Operation::on_reply(std::size_t replica, const ReplicaReply& reply) {
   return advance();
 }
 
-// A home's writes differ in their sequence. To be wrong about others costs only time.
-void Operation::look_for_writer(const Ballot& reported) noexcept {
-  if (reported.sequence <= sequence_seen_) return;
-  sequence_seen_ = reported.sequence;
-  has_seen_writer_ = reads_ > 1;
-}
-
 Step Operation::on_no_reply(std::size_t replica) {
   if (phase_ == Phase::idle || phase_ == Phase::pausing || settled(replica)) return {};
   votes_[replica] = Vote::lost;
@@ -238,7 +199,8 @@ Step Operation::on_timeout() {
     case Phase::reading:
       // Rule 18: ask once more before preparing, which would take the key from its home.
       if (reads_ < 2) return read(true);
-      return request_.level == Level::all ? finish(ErrorCode::not_all_agreed) : prepare();
+      return request_.level == Level::all ? finish(ErrorCode::not_all_agreed)
+                                          : read_again_or_prepare();
     case Phase::accepting:
       if (count(Vote::granted) >= request_.placement.replicas.majority()) return on_chosen();
       [[fallthrough]];
@@ -296,46 +258,6 @@ Step Operation::advance() {
       break;
   }
   return {};
-}
-
-// Rules 6 and 19, as judge_read() has them.
-Step Operation::advance_reading() {
-  const std::size_t alike = bugs_.has(PlantedBug::read_of_one) ? 1 : needed();
-  const std::size_t majority = request_.placement.replicas.majority();
-  if (count(Vote::granted) < std::min(alike, majority) && !all_settled()) return {};
-  const ReadOutlook outlook = judge_read(answers(), alike, majority, ballots_->unix_time_ms());
-  if (outlook.kind == ReadOutlook::Kind::expired) {
-    if (bugs_.has(PlantedBug::local_clock_hides_value)) return finish(ErrorCode::not_found);
-    return prepare();  // gone is what is chosen, not what a clock says
-  }
-  if (outlook.kind == ReadOutlook::Kind::agreed) {
-    if (const Record* whole = with_value(*outlook.record)) return answer_get(*whole);
-    if (!all_settled()) return hurry();
-    if (reads_ < 2) return read(true);  // the ballot is agreed, its bytes were not asked for
-    return pause_before_read();
-  }
-  const bool enough = outlook.kind == ReadOutlook::Kind::split;
-  if (enough && bugs_.has(PlantedBug::read_without_identity_round)) {
-    if (const Record* whole = with_value(answers().newest())) return answer_get(*whole);
-  }
-  if (request_.level == Level::all) {
-    if (!all_settled()) return {};
-    if (reads_ < 2) return pause_before_read();
-    const bool all_answered = count(Vote::granted) == request_.placement.replicas.count;
-    return all_answered ? prepare() : finish(ErrorCode::not_all_agreed);
-  }
-  if (!all_settled()) return enough ? hurry() : Step{};
-  // Rule 18: ask once more before preparing, which would take the key from its home.
-  if (!enough || reads_ < 2) return pause_before_read();
-  return has_turn_ && defers_to_writer() ? read(true) : prepare();
-}
-
-Step Operation::advance_stale_reading() {
-  for (std::size_t i = 0; i < request_.placement.replicas.count; ++i) {
-    if (votes_[i] == Vote::granted) return answer_get(reports_[i].record);
-  }
-  if (reads_ == 1) return stale_read();
-  return all_settled() ? pause_before_read() : Step{};
 }
 
 const Record* Operation::with_value(const Record& wanted) const {

@@ -85,6 +85,11 @@ struct Step {
   bool no_values = false;       // read: of nobody
   bool hurry = false;           // wait, pause: only a short moment
   std::uint32_t tries = 0;      // pause: read rounds so far before a read, else rounds lost
+
+  /// Of a read, for one replica.
+  bool asks_for_value(bool is_nearest) const noexcept {
+    return !no_values && (want_values || is_nearest);
+  }
 };
 
 /// Mints ballots that no other attempt of this process ever had.
@@ -205,6 +210,7 @@ class Operation {
   Step enter(Phase phase, Step::Kind kind);
   Step read(bool want_values);
   Step prepare();
+  Step read_again_or_prepare();
   Step accept(Record&& record, Purpose purpose);
   Step wait_for_turn();
   Step pause();

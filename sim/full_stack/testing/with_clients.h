@@ -72,19 +72,13 @@ class WithClients : public ::testing::Test {
     return std::exchange(ends_, {});
   }
   std::uint64_t admitted() {
-    std::uint64_t all = 0;
-    for (const auto& p : w.processes) all += p->node().admission().counters().started;
-    return all;
+    return sum([](auto& node) { return node.admission().counters().started; });
   }
   std::uint64_t one_round_writes() {
-    std::uint64_t all = 0;
-    for (const auto& p : w.processes) all += p->node().store().coordinator().counters().fast_writes;
-    return all;
+    return sum([](auto& node) { return node.store().coordinator().counters().fast_writes; });
   }
   std::uint64_t prepares() {
-    std::uint64_t all = 0;
-    for (const auto& p : w.processes) all += p->node().store().coordinator().counters().prepares;
-    return all;
+    return sum([](auto& node) { return node.store().coordinator().counters().prepares; });
   }
 
   cluster::testing::NodeWorld w;
@@ -96,6 +90,13 @@ class WithClients : public ::testing::Test {
   Bytes last_got;
 
  private:
+  template <typename Count>
+  std::uint64_t sum(const Count& of_node) {
+    std::uint64_t all = 0;
+    for (const auto& process : w.processes) all += of_node(process->node());
+    return all;
+  }
+
   Ends ends_;
   std::vector<std::unique_ptr<OperationTable>> clients_;
 };
