@@ -30,7 +30,7 @@ void RequestGroups::add(NodeId to, const RequestId& id, const ReplicaRequest& re
                         bool bypass_breaker) {
   Open& group = open_group(to, std::holds_alternative<ReadRequest>(request.body));
   append(group, id, request, bypass_breaker);
-  hurry(group);
+  send_with_this_turn(group);
 }
 
 void RequestGroups::add_unhurried(NodeId to, const RequestId& id, const ReplicaRequest& request,
@@ -66,8 +66,8 @@ void RequestGroups::hurry(NodeId to) {
   if (!group.ids.empty()) send(group);
 }
 
-void RequestGroups::hurry(Open& group) {
-  if (group.ids.empty()) return;
+void RequestGroups::send_with_this_turn(Open& group) {
+  if (group.ids.empty()) return;  // it was full, and has left
   group.is_hurried = true;
   if (std::exchange(is_posted_, true)) return;
   executor_.post([this, alive = std::weak_ptr(alive_)] {

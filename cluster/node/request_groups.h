@@ -69,7 +69,7 @@ class RequestGroups final : private rpc::CallSink {
 
   Open& open_group(NodeId to, bool of_reads = false);
   void append(Open& group, const RequestId& id, const ReplicaRequest& request, bool bypass_breaker);
-  void hurry(Open& group);
+  void send_with_this_turn(Open& group);
   void send_hurried();
   void send(Open& group);
   void on_reply(std::uint64_t cookie, const rpc::Reply& reply) override;
