@@ -38,6 +38,7 @@ struct Arguments {
   std::string etcd = Programs().etcd;
   std::string redis = Programs().redis;
   std::uint64_t keys = Shape().keys;
+  std::size_t starts = 1;
   int rounds = 5;
   double seconds = 1;
   bool is_duet = false;
@@ -133,6 +134,7 @@ int run(const Arguments& arguments) {
   fs::remove_all(options.failures_directory);  // they belong to the report that this one replaces
   options.without = arguments.without;
   options.keys = arguments.keys;
+  options.starts = arguments.starts;
   options.rounds = arguments.rounds;
   options.measured =
       std::chrono::duration_cast<Duration>(std::chrono::duration<double>(arguments.seconds));
@@ -147,6 +149,7 @@ int run(const Arguments& arguments) {
   std::snprintf(measured, sizeof measured, "%d, %g s each after %g s of warm-up", arguments.rounds,
                 arguments.seconds, in_seconds(options.warm_up));
   report.environment.emplace_back("rounds", measured);
+  report.environment.emplace_back("starts", std::to_string(arguments.starts));
   if (arguments.is_duet) {
     bench::take_processor(bench::allowed_processors().size() - 1);  // two are not equally fast
     report.notes.emplace_back(
@@ -185,7 +188,7 @@ std::string footer() {
   for (const RowPlan& plan : row_plans()) {
     std::string name = plan.id;
     name.resize(22, ' ');
-    out += "  " + name + plan.title + (plan.is_long ? " (--long)" : "") + "\n";
+    out += "  " + name + title_of(plan) + (plan.is_long ? " (--long)" : "") + "\n";
   }
   return out +
          "  control               the control lane beside a full bulk lane (lanes_bench)\n"
@@ -221,6 +224,11 @@ int main(int argc, char** argv) {
       ->check(CLI::ExistingFile)
       ->capture_default_str();
   app.add_option("--rounds", arguments.rounds, "of every row")
+      ->check(CLI::Range(1, 1000))
+      ->capture_default_str();
+  app.add_option("--starts", arguments.starts,
+                 "so often systems are started anew for that many rounds (not those of control and "
+                 "overload). From six on the median's interval is told")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
   app.add_option("--seconds", arguments.seconds, "that each system is measured for in a round")

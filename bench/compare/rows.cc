@@ -75,7 +75,7 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   {"grey", "etcd"},
                   {{p50_us, "grey", "etcd", at_most, 0.45}}});
   rows.push_back({"cas",
-                  "compare-and-swap, 50 clients on many keys",
+                  "compare-and-swap, 50 clients on {keys} keys",
                   shape(Operation::cas, 50, 1, 100),
                   {"grey", "etcd"},
                   {{per_second, "grey", "etcd", at_least, 4}}});

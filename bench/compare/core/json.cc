@@ -60,6 +60,7 @@ std::string to_json(const Report& report) {
   for (const Row& row : report.rows) {
     ordered_json json = {{"id", row.id},
                          {"title", row.title},
+                         {"starts", row.starts},
                          {"targets", ordered_json::array()},
                          {"limits", ordered_json::array()},
                          {"systems", ordered_json::array()},

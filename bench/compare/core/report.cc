@@ -6,6 +6,8 @@
 #include <limits>
 #include <optional>
 
+#include "base/check.h"
+
 namespace grey::compare {
 
 const std::vector<double>& curve_percents() {
@@ -19,15 +21,16 @@ const std::vector<double>& curve_percents() {
   return percents;
 }
 
-// By ranks alone: each round is below the true median as a coin falls heads (Le Boudec, Performance
+// By ranks alone: each value is below the true median as a coin falls heads (Le Boudec, Performance
 // Evaluation of Computer and Communication Systems, theorem 2.1).
-static std::optional<std::pair<double, double>> median_between(const std::vector<double>& sorted) {
+static std::optional<std::pair<double, double>> median_between(std::vector<double> values) {
   constexpr double risk_on_each_side = 0.025;
-  const boost::math::binomial heads(static_cast<double>(sorted.size()), 0.5);
-  std::size_t left_out = 0;
-  while (cdf(heads, static_cast<double>(left_out + 1)) <= risk_on_each_side) ++left_out;
-  if (left_out == 0) return std::nullopt;
-  return std::pair(sorted[left_out], sorted[sorted.size() - 1 - left_out]);
+  const boost::math::binomial heads(static_cast<double>(values.size()), 0.5);
+  std::size_t rank = 0;
+  while (cdf(heads, static_cast<double>(rank)) <= risk_on_each_side) ++rank;
+  if (rank == 0) return std::nullopt;
+  std::ranges::sort(values);
+  return std::pair(values[rank - 1], values[values.size() - rank]);
 }
 
 Spread spread_of(std::vector<double> values) {
@@ -36,7 +39,7 @@ Spread spread_of(std::vector<double> values) {
   const std::size_t middle = values.size() / 2;
   const double median =
       values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
-  return {median, values.front(), values.back(), values.size(), median_between(values)};
+  return {median, values.front(), values.back(), values.size()};
 }
 
 const Contestant* Row::find(const std::string& contestant) const noexcept {
@@ -45,13 +48,17 @@ const Contestant* Row::find(const std::string& contestant) const noexcept {
   return it == contestants.end() ? nullptr : &*it;
 }
 
-Spread spread_of(const Contestant& contestant, const std::string& measure) {
+static std::vector<double> values_of(const Contestant& contestant, const std::string& measure) {
   std::vector<double> values;
   for (const Sample& sample : contestant.rounds) {
     const auto it = sample.measures.find(measure);
     if (it != sample.measures.end()) values.push_back(it->second);
   }
-  return spread_of(std::move(values));
+  return values;
+}
+
+Spread spread_of(const Contestant& contestant, const std::string& measure) {
+  return spread_of(values_of(contestant, measure));
 }
 
 double mean_of(const Contestant& contestant, const std::string& measure) {
@@ -72,10 +79,11 @@ static bool was_hindered(const Sample& turn) {
 }
 
 /// `if_hindered`, if any, stands for the ratio to a turn that the other systems took much of.
-static Spread ratios_of(const Row& row, const Target& target, std::optional<double> if_hindered) {
+static std::vector<double> ratios_of(const Row& row, const Target& target,
+                                     std::optional<double> if_hindered) {
   const Contestant* of = row.find(target.of);
   if (of == nullptr) return {};
-  if (target.against.empty()) return spread_of(*of, target.measure);
+  if (target.against.empty()) return values_of(*of, target.measure);
   const Contestant* against = row.find(target.against);
   if (against == nullptr) return {};
   std::vector<double> ratios;
@@ -89,10 +97,22 @@ static Spread ratios_of(const Row& row, const Target& target, std::optional<doub
       ratios.push_back(was_hindered(against->rounds[i]) ? if_hindered.value_or(ratio) : ratio);
     }
   }
-  return spread_of(std::move(ratios));
+  return ratios;
 }
 
-Spread found(const Row& row, const Target& target) { return ratios_of(row, target, std::nullopt); }
+Spread found(const Row& row, const Target& target) {
+  const std::vector<double> ratios = ratios_of(row, target, std::nullopt);
+  Spread spread = spread_of(ratios);
+  if (ratios.empty() || ratios.size() != row.find(target.of)->rounds.size()) return spread;
+  GREY_CHECK(ratios.size() % row.starts == 0);
+  const auto rounds = static_cast<std::ptrdiff_t>(ratios.size() / row.starts);
+  std::vector<double> of_starts;
+  for (auto first = ratios.begin(); first != ratios.end(); first += rounds) {
+    of_starts.push_back(spread_of({first, first + rounds}).median);
+  }
+  spread.median_between = median_between(std::move(of_starts));
+  return spread;
+}
 
 bool keeps_to(const Target& target, double value) noexcept {
   return target.bound == Bound::at_least ? value >= target.value : value <= target.value;
@@ -107,7 +127,7 @@ bool is_met(const Row& row, const Target& target) {
   if (!is_complete(row, target)) return false;
   const double worst =
       target.bound == Bound::at_least ? 0 : std::numeric_limits<double>::infinity();
-  return keeps_to(target, ratios_of(row, target, worst).median);
+  return keeps_to(target, spread_of(ratios_of(row, target, worst)).median);
 }
 
 bool is_within_spread(const Row& row, const Target& target) {

@@ -50,8 +50,8 @@ const std::vector<double>& curve_percents();
 struct Spread {
   double median = 0, least = 0, most = 0;
   std::size_t rounds = 0;  // 0: nothing was measured
-  /// Where the median of very many rounds lies, with 95 % confidence or more if rounds are
-  /// independent. Unlike the least and the most it narrows with their number. None below nine.
+  /// Of a target: where the median of very many starts lies, with 95 % confidence or more. None
+  /// below six. Rounds cannot tell that, however many: processes keep their luck while they run.
   std::optional<std::pair<double, double>> median_between = {};
   friend bool operator==(const Spread&, const Spread&) = default;
 };
@@ -83,6 +83,7 @@ struct Row {
   /// room for them. They change no verdict.
   std::vector<Target> limits = {};
   std::vector<std::string> problems = {};  // why a figure is missing or doubtful
+  std::size_t starts = 1;  // how often its systems were started, each time for as many rounds
 
   const Contestant* find(const std::string& contestant) const noexcept;
 };

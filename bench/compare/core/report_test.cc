@@ -33,18 +33,41 @@ TEST(Spread, MedianOfOddAndEvenCounts) {
   EXPECT_EQ(spread_of(std::vector<double>{}), Spread{});
 }
 
+/// Each start's rounds have its rank, counted down, but for an outlier.
+Row row_of_ranks(std::size_t starts, std::size_t rounds) {
+  Row row{.id = "row",
+          .title = {},
+          .contestants = {{.id = "a", .name = "A"}},
+          .targets = {{measure::per_second, "a", "", Bound::at_least, 1}},
+          .starts = starts};
+  std::vector<Sample>& samples = row.contestants[0].rounds;
+  for (std::size_t rank = starts; rank > 0; --rank) {
+    samples.insert(samples.end(), rounds - 1, {{{measure::per_second, static_cast<double>(rank)}}});
+    samples.push_back({{{measure::per_second, 500}}});
+  }
+  return row;
+}
+
 // The ranks are those of the sign test's tables.
-TEST(Spread, TheMedianIsKnownBetterWithMoreRounds) {
-  const auto of_ranks = [](int rounds) {
-    std::vector<double> ranks;
-    for (; rounds > 0; --rounds) ranks.push_back(rounds);
-    return spread_of(std::move(ranks));
-  };
-  EXPECT_EQ(of_ranks(1).median_between, std::nullopt);
-  EXPECT_EQ(of_ranks(8).median_between, std::nullopt);
-  EXPECT_EQ(of_ranks(20).median_between, std::pair(6.0, 15.0));
-  EXPECT_EQ(of_ranks(100).median_between, std::pair(40.0, 61.0));
-  EXPECT_EQ(figure(of_ranks(9)), "5.00 (1.00–9.00); median 2.00–8.00 at 95 %");
+TEST(Spread, TheMedianIsKnownBetterWithMoreStartsAndNotWithMoreRounds) {
+  const auto between = [](const Row& row) { return found(row, row.targets[0]).median_between; };
+  EXPECT_EQ(between(row_of_ranks(1, 100)), std::nullopt);
+  EXPECT_EQ(between(row_of_ranks(5, 100)), std::nullopt);
+  EXPECT_EQ(between(row_of_ranks(6, 3)), std::pair(1.0, 6.0));
+  EXPECT_EQ(between(row_of_ranks(20, 3)), std::pair(6.0, 15.0));
+  EXPECT_EQ(between(row_of_ranks(100, 3)), std::pair(40.0, 61.0));
+  Row with_gap = row_of_ranks(20, 3);
+  with_gap.contestants[0].rounds[7] = {};
+  EXPECT_EQ(between(with_gap), std::nullopt);
+}
+
+TEST(Spread, TheMediansIntervalIsToldToPeopleAndToPrograms) {
+  Report report;
+  report.rows = {row_of_ranks(9, 3)};
+  EXPECT_TRUE(to_markdown(report).contains("7.00 (1.00–500); median 2.00–8.00 at 95 %"));
+  EXPECT_EQ(
+      nlohmann::json::parse(to_json(report))["rows"][0]["targets"][0]["found"]["median_between"],
+      nlohmann::json({2.0, 8.0}));
 }
 
 TEST(Pauses, SayHowLateAThousandthOfAllMomentsIs) {

@@ -23,8 +23,9 @@ struct Entrant {
   std::string id;
   std::string name;
   const SystemKind& kind;
-  std::unique_ptr<System> system;  // null once it has failed
-  std::uint64_t operations = 0;    // of its turns so far
+  const Programs& programs;
+  std::unique_ptr<System> system = {};  // null once it has failed
+  std::uint64_t operations = 0;         // of its turns so far
 };
 
 /// An entrant's part of a round.
@@ -63,7 +64,8 @@ class RowRun {
   RowRun(const RowPlan& plan, std::span<const SystemKind> kinds, const RunOptions& options)
       : plan_(plan), kinds_(kinds), options_(options) {
     row_.id = plan.id;
-    row_.title = plan.title;
+    row_.title = title_of(plan);
+    row_.starts = options.starts;
     row_.targets = options.before ? as_good_as_before(plan, kinds, options.is_duet) : plan.targets;
     if (!options.before) row_.limits = plan.limits;
   }
@@ -75,29 +77,40 @@ class RowRun {
       add(kind, options_.programs, "", "");
       if (options_.before) add(kind, *options_.before, "-before", ", before");
     }
-    const std::size_t together = options_.is_duet ? 2 : 1;
-    const std::size_t count = entrants_.size() / together;
-    for (int round = 0; round < options_.rounds; ++round) {
-      for (std::size_t i = 0; i < count; ++i) {
-        const std::size_t next = (i + static_cast<std::size_t>(round)) % count * together;
-        options_.progress(plan_.id + ": round " + std::to_string(round + 1) + " of " +
-                          std::to_string(options_.rounds) + " (" +
-                          std::to_string(turn_length() / milliseconds(1)) + " ms), " +
-                          entrants_[next].name);
-        take_turn(next, together);
+    for (; start_ < options_.starts; ++start_) {
+      for (std::size_t i = 0; i < entrants_.size(); ++i) {
+        start(entrants_[(i + start_) % entrants_.size()]);
       }
+      for (int round = 0; round < options_.rounds; ++round) run_round(round);
+      for (Entrant& entrant : entrants_) entrant.system.reset();
     }
     for (const std::string& problem : disturbances_of(row_)) row_.problems.push_back(problem);
     return std::move(row_);
   }
 
  private:
+  void tell(const std::string& what) const {
+    const std::string which =
+        ", start " + std::to_string(start_ + 1) + " of " + std::to_string(options_.starts);
+    options_.progress(plan_.id + (options_.starts > 1 ? which : "") + ": " + what);
+  }
+
+  void run_round(int round) {
+    const std::size_t together = options_.is_duet ? 2 : 1;
+    const std::size_t count = entrants_.size() / together;
+    for (std::size_t i = 0; i < count; ++i) {
+      const std::size_t next = (i + start_ + static_cast<std::size_t>(round)) % count * together;
+      tell("round " + std::to_string(round + 1) + " of " + std::to_string(options_.rounds) + " (" +
+           std::to_string(turn_length() / milliseconds(1)) + " ms), " + entrants_[next].name);
+      take_turn(next, together);
+    }
+  }
+
   void add(const SystemKind& kind, const Programs& programs, const std::string& id_suffix,
            const std::string& name_suffix) {
     const std::string id = kind.id + id_suffix, name = kind.name + name_suffix;
     row_.contestants.push_back({.id = id, .name = name});
-    entrants_.push_back({id, name, kind, kind.make(programs)});
-    start(entrants_.back());
+    entrants_.push_back({id, name, kind, programs});
   }
 
   std::string directory_of(const Entrant& entrant) const {
@@ -106,7 +119,9 @@ class RowRun {
 
   void start(Entrant& entrant) {
     const std::string directory = directory_of(entrant);
-    options_.progress(plan_.id + ": starting " + entrant.name);
+    tell("starting " + entrant.name);
+    entrant.system = entrant.kind.make(entrant.programs);
+    entrant.operations = 0;
     std::filesystem::remove_all(directory);
     std::filesystem::create_directories(directory);
     const Status ready = entrant.system->start(directory);
@@ -152,8 +167,7 @@ class RowRun {
     for (; shape.keys_visited < shape.keys; shape.keys_visited += keys_per_report) {
       const std::uint64_t left = shape.keys - shape.keys_visited;
       if (shape.keys > keys_per_report) {
-        options_.progress(plan_.id + ": filling " + entrant.name + ", " +
-                          figure(static_cast<double>(left)) + " keys to go");
+        tell("filling " + entrant.name + ", " + figure(static_cast<double>(left)) + " keys to go");
       }
       Meter meter({.operations = std::min(left, keys_per_report) + under_way});
       const Status filled = entrant.system->drive(shape, meter);
@@ -260,6 +274,7 @@ class RowRun {
   const RunOptions& options_;
   Row row_;
   std::vector<Entrant> entrants_;
+  std::size_t start_ = 0;
 };
 
 }  // namespace

@@ -23,7 +23,11 @@ struct RunOptions {
   /// meets them alike (Bulej et al., "Duet benchmarking", ICPE 2020). Only processor time counts.
   bool is_duet = false;
   std::uint64_t keys = Shape().keys;
-  int rounds = 5;
+  /// So often all systems are started anew, each time beginning with another one: where its files
+  /// and its memory happen to lie is luck that a process keeps (Kalibera and Jones, "Rigorous
+  /// benchmarking in reasonable time", ISMM 2013).
+  std::size_t starts = 1;
+  int rounds = 5;  // after each start
   Duration warm_up = std::chrono::milliseconds(500);
   Duration measured = std::chrono::seconds(1);
   std::function<void(const std::string&)> progress = [](const std::string&) {};
@@ -31,8 +35,8 @@ struct RunOptions {
 };
 
 /// `kinds` has all systems that the plan names. One that fails, or loses a process, is named in
-/// Row::problems, with where its logs are kept, and has no figures from that round on; the others
-/// go on. Blocks.
+/// Row::problems, with where its logs are kept, and has no figures from that round to the next
+/// start; the others go on. Blocks.
 Row run_row(const RowPlan& plan, std::span<const SystemKind> kinds, const RunOptions& options);
 
 }  // namespace grey::compare

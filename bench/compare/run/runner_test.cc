@@ -148,6 +148,25 @@ TEST_F(CompareRunner, EachRoundBeginsWithAnotherSystemAndWithOtherKeys) {
   EXPECT_THAT(row.problems, ElementsAre());
 }
 
+TEST_F(CompareRunner, EachStartBeginsWithAnotherSystemAndAllAreNew) {
+  options.starts = 2;
+  options.rounds = 2;
+  std::string order;
+  options.progress = [&](const std::string& text) {
+    order += static_cast<char>(text.contains("starting") ? std::toupper(text.back()) : text.back());
+  };
+  scripts["c"].on_turn = [](std::size_t turn) {
+    return turn > 1 ? Status() : fail(ErrorCode::peer_closed, "gone");
+  };
+  const Row row = run();
+  EXPECT_EQ(order, "ABCabcbcaBCAbcacab");
+  EXPECT_EQ(row.starts, 2u);
+  EXPECT_EQ(scripts["b"].turns.at(2).keys_visited, 0u);
+  EXPECT_EQ(found(row, row.targets[0]).rounds, 4u);
+  EXPECT_EQ(found(row, row.targets[1]).rounds, 2u);
+  EXPECT_EQ(verdict(row, row.targets[1]), "rounds are missing") << "a new start forgives nothing";
+}
+
 TEST_F(CompareRunner, EveryKeyIsFilledAndALongFillTellsHowFarItIs) {
   kinds[1].keys = 1'200'000;
   std::vector<std::string> told;
@@ -231,6 +250,12 @@ TEST_F(CompareRunner, WorkThatIsPutOffUntilAfterATurnIsTold) {
   const Row row = run();
   EXPECT_LT(row.find("a")->rounds[0].measures.at(measure::afterwards_cpu_us), 100);
   EXPECT_GE(row.find("b")->rounds[0].measures.at(measure::afterwards_cpu_us), 100);
+}
+
+TEST_F(CompareRunner, ATitleNamesTheKeysThatThereWere) {
+  plan.title = "gets of {keys} keys";
+  options.keys = 2000;
+  EXPECT_EQ(run().title, "gets of 2,000 keys");
 }
 
 TEST_F(CompareRunner, WhoStaysAwayTakesItsTargetsAlong) {
