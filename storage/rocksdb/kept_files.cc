@@ -101,7 +101,8 @@ void KeptFiles::release(std::uint64_t number) {
 
 std::optional<std::uint64_t> KeptFiles::take_surplus() {
   const std::lock_guard lock(mutex_);
-  if (free_.size() <= free_files_min) return std::nullopt;
+  const std::uint64_t wanted_soon = added_ - added_before_last_period_;
+  if (free_.size() <= free_files_min || free_.size() <= wanted_soon) return std::nullopt;
   std::uint64_t bytes = bytes_, used_bytes = 0;
   for (const JournalFileSize& file : free_) bytes += file.bytes;
   for (const auto& [number, file] : kept_) used_bytes += file.used_bytes;
@@ -109,6 +110,11 @@ std::optional<std::uint64_t> KeptFiles::take_surplus() {
   const std::uint64_t oldest = free_.front().number;
   free_.pop_front();
   return oldest;
+}
+
+void KeptFiles::end_period() {
+  const std::lock_guard lock(mutex_);
+  added_before_last_period_ = std::exchange(added_before_this_period_, added_);
 }
 
 }  // namespace grey::storage

@@ -47,8 +47,11 @@ class KeptFiles {
 
   /// It is not kept any more: it is free.
   void release(std::uint64_t number);
-  /// A free file that is one too many, to be removed. It is nobody's from here on.
+  /// A free file that is one too many, to be removed. It is nobody's from here on. As many stay
+  /// as were added in this period and the last: files become free in waves, one after each flush,
+  /// and a busy journal wants them all before the next.
   std::optional<std::uint64_t> take_surplus();
+  void end_period();
 
  private:
   struct Kept {
@@ -62,6 +65,8 @@ class KeptFiles {
   std::deque<JournalFileSize> free_;  // the last to become free is the first to be taken
   std::uint64_t bytes_ = 0;
   std::uint64_t added_ = 0;
+  std::uint64_t added_before_this_period_ = 0;
+  std::uint64_t added_before_last_period_ = 0;
 };
 
 }  // namespace grey::storage

@@ -276,7 +276,7 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
         check_room, parts->health, executor);
     parts->cleaner = std::make_unique<ValueCleaner>(
         ValueCleaner::Target{*parts->database, *parts->values, *parts->committer, *parts->kept},
-        ValueCleaner::Intervals{options.value_check_interval, options.file_removal_interval});
+        options.value_check_interval);
     parts->large_puts = std::make_unique<LargePuts>(*parts->database, *parts->values,
                                                     *parts->committer, check_room, parts->health);
     parts->large_writer =

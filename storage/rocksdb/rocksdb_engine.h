@@ -58,8 +58,6 @@ struct RocksDbOptions {
   Duration space_check_interval = std::chrono::minutes(1);
   /// How often it looks whether values that stay in the journal are still in use.
   Duration value_check_interval = std::chrono::milliseconds(500);
-  /// The least time from one removal of surplus files of the journal to the next.
-  Duration file_removal_interval = std::chrono::seconds(30);
   int reader_threads = 2;
   int background_jobs_max = 2;
   int open_files_max = 512;

@@ -20,6 +20,7 @@ constexpr std::size_t piece_bytes = 128u << 10;
 // longer.
 constexpr std::size_t asked_for_max = 32;
 constexpr std::uint64_t looks_for_each_new_file = 4;
+constexpr int intervals_per_period = 10;
 constexpr std::size_t given_back_together = 8;  // files, for one sync of their directory
 constexpr std::size_t asked_at_once = 32;       // of what RocksDB looks up together
 
@@ -31,9 +32,9 @@ std::uint64_t total_bytes_of(const std::vector<KeptValue>& values) {
 
 }  // namespace
 
-ValueCleaner::ValueCleaner(const Target& target, Intervals intervals)
+ValueCleaner::ValueCleaner(const Target& target, Duration interval)
     : to_(target),
-      intervals_(intervals),
+      interval_(interval),
       files_seen_(target.kept.added()),
       looks_due_(target.kept.count()),
       thread_([this] { run(); }) {}
@@ -49,7 +50,8 @@ ValueCleaner::~ValueCleaner() {
 
 void ValueCleaner::run() {
   give_way(ProcessorShare::third);
-  while (rest(intervals_.round)) {
+  to_.kept.end_period();  // what a start has found is no sign of a busy journal
+  while (rest(interval_)) {
     std::optional<std::uint64_t> file;
     do {
       look_around();
@@ -212,14 +214,14 @@ void ValueCleaner::give_back() {
   remove_surplus();
 }
 
-/// Only now and then. Files become free in waves, one after each flush, and under steady load the
-/// journal wants them all before the next; a new file costs the device more than one that it has.
-/// The first time is at once: the node may have stopped for want of room.
+/// A file that cannot be removed is found free by the next start.
 void ValueCleaner::remove_surplus() {
   const Duration now = std::chrono::nanoseconds(to_.database.GetEnv()->NowNanos());
-  if (now < next_removal_) return;
+  if (now >= period_end_) {
+    to_.kept.end_period();
+    period_end_ = now + intervals_per_period * interval_;
+  }
   while (const auto surplus = to_.kept.take_surplus()) {
-    next_removal_ = now + intervals_.removal;
     to_.database.GetFileSystem()
         ->DeleteFile(journal_path(to_.database.GetName(), *surplus), rocksdb::IOOptions(), nullptr)
         .PermitUncheckedError();

@@ -33,11 +33,7 @@ class ValueCleaner {
     Committer& committer;
     KeptFiles& kept;
   };
-  struct Intervals {
-    Duration round;
-    Duration removal;  // of free files that are too many
-  };
-  ValueCleaner(const Target& target, Intervals intervals);
+  ValueCleaner(const Target& target, Duration interval);
   ~ValueCleaner();
   ValueCleaner(const ValueCleaner&) = delete;
   ValueCleaner& operator=(const ValueCleaner&) = delete;
@@ -60,7 +56,7 @@ class ValueCleaner {
   bool remove_lists(const std::vector<std::uint64_t>& numbers) const;
 
   const Target to_;
-  const Intervals intervals_;
+  const Duration interval_;
   std::mutex mutex_;
   std::condition_variable wake_;
   bool stopping_ = false;
@@ -74,7 +70,7 @@ class ValueCleaner {
   std::vector<std::uint64_t> unused_;   // files that nothing refers to
   std::vector<std::uint64_t> leaving_;  // the same, as soon as reads_ are over
   std::weak_ptr<const void> reads_;
-  Duration next_removal_{};  // by RocksDB's steady clock
+  Duration period_end_{};  // of KeptFiles, by RocksDB's steady clock
 
   std::thread thread_;  // last: it uses all of the above
 };

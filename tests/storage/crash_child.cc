@@ -27,7 +27,6 @@ int main(int argc, char** argv) {
   RocksDbOptions options;
   options.memtable_bytes_max = 4 * (64 << 10);
   options.journal_bytes_max = 8 * (64 << 10);
-  options.file_removal_interval = {};
   options.value_check_interval = std::chrono::milliseconds(1);
   auto engine = RocksDbEngine::open(argv[1], options, loops->loop(0));
   if (!engine) {

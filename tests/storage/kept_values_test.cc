@@ -18,7 +18,6 @@ class KeptValues : public RocksDbFixture {
 
   KeptValues() {
     options_.journal_bytes_max = 8 * file_bytes;
-    options_.file_removal_interval = std::chrono::milliseconds(1);
     options_.value_check_interval = std::chrono::microseconds(200);
   }
 
@@ -138,23 +137,6 @@ TEST_F(KeptValues, GiveAllRoomBackWhenTheyAreRemoved) {
   EXPECT_EQ(read("k1"), "absent");
 }
 
-TEST_F(KeptValues, LeaveTheirFilesToThoseThatComeSoon) {
-  options_.file_removal_interval = std::chrono::hours(1);
-  ASSERT_EQ(reopening(), ErrorCode::ok);
-  const auto files_of_a_wave = [this] {
-    put_all(600, 0);
-    std::vector<std::string> written = files(".journal");
-    for (int i = 0; i < 600; ++i) change("k" + std::to_string(i), "s");
-    while (!files(".kept").empty()) change("small", "s");
-    return written;
-  };
-  files_of_a_wave();  // the first removal does not wait
-  const std::vector<std::string> written = files_of_a_wave();
-  engine_.reset();
-  ASSERT_GT(written.size(), 2 * files_enough);
-  for (const std::string& file : written) ASSERT_TRUE(std::filesystem::exists(file)) << file;
-}
-
 // The node stopped after the cleaner had removed the lists, and before it had removed the files.
 TEST_F(KeptValues, GiveRoomBackThatWasFreeAtAStart) {
   options_.value_check_interval = std::chrono::hours(1);
@@ -166,7 +148,6 @@ TEST_F(KeptValues, GiveRoomBackThatWasFreeAtAStart) {
   for (const std::string& list : files(".kept")) std::filesystem::remove(list);
   ASSERT_GT(files(".journal").size(), files_enough);
 
-  options_.file_removal_interval = std::chrono::hours(1);
   options_.value_check_interval = std::chrono::microseconds(200);
   ASSERT_EQ(reopening(), ErrorCode::ok);
   await_files(files_enough);
@@ -274,6 +255,8 @@ TEST(KeptFiles, AreWorthCleaningWhileLittleIsInUse) {
 TEST(KeptFiles, AreFreeInKeepingWithWhatIsInUse) {
   KeptFiles files;
   for (std::uint64_t number = 1; number <= 40; ++number) files.add({number, 100}, 90);
+  files.end_period();
+  files.end_period();
   for (std::uint64_t number = 1; number <= 20; ++number) files.release(number);
   EXPECT_EQ(files.take_surplus(), 1u) << "all take 4,000, twice of what is in use is 3,600";
   for (int left = 3; left > 0; --left) EXPECT_NE(files.take_surplus(), std::nullopt);
@@ -282,6 +265,34 @@ TEST(KeptFiles, AreFreeInKeepingWithWhatIsInUse) {
   std::size_t free = 36;
   while (files.take_surplus()) --free;
   EXPECT_EQ(free, 8u);
+}
+
+TEST(KeptFiles, ThatAreFreedInWavesAreUsedAgainUntilTheJournalRests) {
+  constexpr std::uint64_t wave = 30;
+  KeptFiles files;
+  std::uint64_t made = 0;
+  for (int period = 0; period < 5; ++period) {
+    for (std::uint64_t i = 0; i < wave; ++i) {
+      const auto free = files.take_free();
+      files.add({free ? free->number : ++made, 100}, 0);
+    }
+    files.end_period();
+    for (std::uint64_t number = 1; number <= made; ++number) files.release(number);
+    ASSERT_EQ(files.take_surplus(), std::nullopt);
+  }
+  EXPECT_EQ(made, wave);
+  files.end_period();
+  while (files.take_surplus()) --made;
+  EXPECT_EQ(made, 8u);
+}
+
+TEST(KeptFiles, BeyondWhatTheJournalWantsGoAtOnce) {
+  KeptFiles files;
+  for (std::uint64_t number = 1; number <= 20; ++number) files.add({number, 100}, 0);
+  for (std::uint64_t number = 21; number <= 120; ++number) files.add_free({number, 100});
+  std::size_t free = 100;
+  while (files.take_surplus()) --free;
+  EXPECT_EQ(free, 20u);
 }
 
 }  // namespace

@@ -135,7 +135,6 @@ TEST_P(RocksDbPower, ACutLosesNoLargeValue) {
 // what was acknowledged last, or what was under way since.
 TEST_P(RocksDbPower, ACutLosesNoValueThatStaysInTheJournal) {
   options_.journal_bytes_max = 8 * (64 << 10);
-  options_.file_removal_interval = {};
   options_.value_check_interval = std::chrono::microseconds(100);
   // Whoever sleeps is woken late: the cleaner once did so between any two files, and fell behind.
   constexpr unsigned long late_ns = 4'000'000;
