@@ -59,6 +59,30 @@ TEST(SendBatch, SharesPartsAndLendsRoom) {
   EXPECT_EQ(batch.flatten(), all) << "also when the arena grows";
 }
 
+TEST(SendBatch, HasWhatWasAppendedThroughMovesAndClears) {
+  Random random(1);
+  Bytes source(3 * SendBatch::share_threshold_bytes, '\0');
+  for (char& byte : source) byte = static_cast<char>(random.next());
+  const SharedBytes shared = SharedBytes::copy_of(source);
+  SendBatch batch;
+  for (int round = 0; round < 200; ++round) {
+    Bytes expected;
+    for (auto left = round == 100 ? 600 : random.below(6); left > 0; --left) {
+      const std::size_t offset = random.below(100), size = random.below(source.size() - offset);
+      batch.append_shared(shared, offset, size);
+      expected += source.substr(offset, size);
+    }
+    SendBatch moved = std::move(batch);
+    ASSERT_EQ(batch.size() + batch.piece_count(), 0u);  // NOLINT(*-use-after-move, *.Move)
+    ASSERT_EQ(moved.size(), expected.size());
+    ASSERT_TRUE(moved.flatten() == expected);
+    for (std::size_t i = 0; i < moved.piece_count(); ++i) ASSERT_FALSE(moved.piece(i).empty());
+    moved.clear(random.below(20'000));
+    ASSERT_EQ(shared.owner().use_count(), 1);
+    batch = std::move(moved);
+  }
+}
+
 TEST(Endian, RoundTrip) {
   char raw[8];
   store_be<std::uint64_t>(raw, 0x0102030405060708ULL);

@@ -5,79 +5,105 @@
 #pragma once
 #include <cstddef>
 #include <cstring>
+#include <memory>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/prefetch.h"
 
 namespace grey {
 
+/// Empty once it has been moved from.
 class SendBatch {
  public:
   /// A shared piece shorter than this is copied instead: an iovec costs more than the copy.
   static constexpr std::size_t share_threshold_bytes = 4096;
 
-  /// Copies `bytes` to the end of the batch.
+  SendBatch() = default;
+  SendBatch(SendBatch&& other) noexcept { swap(other); }
+  SendBatch& operator=(SendBatch&& other) noexcept {
+    SendBatch(std::move(other)).swap(*this);
+    return *this;
+  }
+  void swap(SendBatch& other) noexcept {
+    arena_.swap(other.arena_);
+    std::swap(capacity_bytes_, other.capacity_bytes_);
+    std::swap(copied_bytes_, other.copied_bytes_);
+    front_.swap(other.front_);
+  }
+
+  /// Copies `bytes`, which are not the batch's own, to its end.
   void append(ByteView bytes) {
     if (!bytes.empty()) std::memcpy(extend(bytes.size()), bytes.data(), bytes.size());
   }
 
   /// Adds `size` bytes to the end for the caller to write, all of them and before the batch is
-  /// changed again. `size` is not 0.
+  /// changed again. They lie right behind those that were copied last. `size` is not 0.
   char* extend(std::size_t size) {
-    if (pieces_.empty() || pieces_.back().shared.owner()) {
-      pieces_.push_back({arena_.size(), 0, {}});
-    }
-    const std::size_t at = arena_.size();
-    pieces_.back().size += size;
-    size_ += size;
-    return resize_for_overwrite(arena_, at + size) + at;
+    if (size > capacity_bytes_ - copied_bytes_) grow(size);
+    return arena_.get() + std::exchange(copied_bytes_, copied_bytes_ + size);
+  }
+
+  /// Has the processor fetch the place of the next small message.
+  [[gnu::always_inline]] void fetch_room() const noexcept {
+    prefetch_bytes(arena_.get() + copied_bytes_, 0, 2 * cache_line_bytes);
   }
 
   /// Appends `bytes` without a copy (unless they are short); the batch keeps them alive.
   void append_shared(const SharedBytes& bytes) { append_shared(bytes, 0, bytes.size()); }
-
   /// The same with a part of `bytes`.
-  void append_shared(const SharedBytes& bytes, std::size_t offset, std::size_t size) {
-    if (size < share_threshold_bytes) return append(bytes.view().substr(offset, size));
-    pieces_.push_back({offset, size, bytes});
-    size_ += size;
-  }
+  void append_shared(const SharedBytes& bytes, std::size_t offset, std::size_t size);
 
-  std::size_t size() const noexcept { return size_; }
-  bool empty() const noexcept { return size_ == 0; }
-  std::size_t piece_count() const noexcept { return pieces_.size(); }
-  /// The i-th piece in order; valid until the batch is changed, cleared or destroyed.
+  std::size_t size() const noexcept { return copied_bytes_ + (front_ ? front_->shared_bytes : 0); }
+  bool empty() const noexcept { return size() == 0; }
+  std::size_t piece_count() const noexcept { return front_count() + (tail().empty() ? 0 : 1); }
+  /// The i-th piece in order, never empty; valid until the batch is changed, cleared or destroyed.
   ByteView piece(std::size_t i) const noexcept {
-    const Piece& p = pieces_[i];
-    return (p.shared.owner() ? p.shared.view() : ByteView(arena_)).substr(p.offset, p.size);
+    return i < front_count() ? view_of(front_->pieces[i]) : tail();
   }
   /// All pieces joined (for tests and slow paths).
-  Bytes flatten() const {
-    Bytes out;
-    out.reserve(size_);
-    for (std::size_t i = 0; i < pieces_.size(); ++i) out += piece(i);
-    return out;
-  }
+  Bytes flatten() const;
   /// Empties the batch, keeping its memory unless it has grown beyond `keep_bytes_max`: every
   /// connection has two of these, and most of them are idle.
-  void clear(std::size_t keep_bytes_max = 16 << 10) {
-    pieces_.clear();
-    if (pieces_.capacity() > keep_pieces_max) std::vector<Piece>().swap(pieces_);
-    arena_.clear();
-    if (arena_.capacity() > keep_bytes_max) Bytes().swap(arena_);
-    size_ = 0;
+  void clear(std::size_t keep_bytes_max = 16 << 10) noexcept {
+    if (front_) clear_front();
+    copied_bytes_ = 0;
+    if (capacity_bytes_ <= keep_bytes_max) return;
+    arena_.reset();
+    capacity_bytes_ = 0;
   }
 
  private:
   struct Piece {
     std::size_t offset;
     std::size_t size;
-    SharedBytes shared;
+    SharedBytes shared;  // none: it is in the arena
   };
-  static constexpr std::size_t keep_pieces_max = 256;
-  std::vector<Piece> pieces_;
-  Bytes arena_;
-  std::size_t size_ = 0;
+  /// All up to the last shared piece. Most batches never have one: they are their tail, and four
+  /// words to hand on.
+  struct Front {
+    std::vector<Piece> pieces;
+    std::size_t copied_bytes = 0;
+    std::size_t shared_bytes = 0;
+  };
+  struct DeleteFront {
+    void operator()(Front* front) const noexcept;  // not inline, so that moves are
+  };
+
+  std::size_t front_count() const noexcept { return front_ ? front_->pieces.size() : 0; }
+  ByteView tail() const noexcept {
+    const std::size_t begin = front_ ? front_->copied_bytes : 0;
+    return {arena_.get() + begin, copied_bytes_ - begin};
+  }
+  ByteView view_of(const Piece& piece) const noexcept;
+  void grow(std::size_t more_bytes);
+  void clear_front() noexcept;
+
+  std::unique_ptr<char[]> arena_;
+  std::size_t capacity_bytes_ = 0;
+  std::size_t copied_bytes_ = 0;
+  std::unique_ptr<Front, DeleteFront> front_;
 };
 
 }  // namespace grey

@@ -71,7 +71,7 @@ void Connection::start(StreamHandler& handler) {
   arm_receive();
 }
 
-void Connection::send(SendBatch batch) {
+void Connection::send(SendBatch&& batch) {
   if (ending()) return;  // on_closed() is on its way
   GREY_CHECK(handler_ != nullptr && !send_.active() && send_side_ == SendSide::open);
   send_.begin(std::move(batch));
@@ -82,7 +82,7 @@ void Connection::send(SendBatch batch) {
   }
 }
 
-void Connection::send_unhurried(SendBatch batch) {
+void Connection::send_unhurried(SendBatch&& batch) {
   // Before Linux 6.1 a send that was cut short may not tell how much it has sent.
   hurried_ = batch.size() > GatheredSend::bytes_max || !loop().ring().deferred_task_run();
   send(std::move(batch));
@@ -247,14 +247,12 @@ void Connection::deliver_held() {
 
 void Connection::launch_send() {
   if (sending_ || ending() || !loop().running()) return;
-  const msghdr& message = send_.next_message();
   io_uring_sqe* entry = next_entry();
   const unsigned flags = MSG_WAITALL | MSG_NOSIGNAL | (hurried_ ? 0 : MSG_DONTWAIT);
-  if (message.msg_iovlen == 1) {
-    const iovec& only = message.msg_iov[0];
-    io_uring_prep_send(entry, descriptor(), only.iov_base, only.iov_len, flags);
+  if (const ByteView only = send_.next_in_one_piece(); !only.empty()) {
+    io_uring_prep_send(entry, descriptor(), only.data(), only.size(), flags);
   } else {
-    io_uring_prep_sendmsg(entry, descriptor(), &message, flags);
+    io_uring_prep_sendmsg(entry, descriptor(), &send_.next_message(), flags);
   }
   if (hurried_) {
     launch(entry, slot_send);
@@ -279,10 +277,7 @@ void Connection::sent(int result) {
   if (!send_.done()) ++loop().counters().sends_short;
 }
 
-void Connection::finish_send() {
-  SendBatch batch = send_.take();
-  handler_->on_sent(std::move(batch));
-}
+void Connection::finish_send() { handler_->on_sent(send_.take()); }
 
 void Connection::shut_send_side() {
   send_side_ = SendSide::shut;

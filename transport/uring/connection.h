@@ -17,8 +17,8 @@ class Connection final : public Resource, private BufferWaiter {
   static std::unique_ptr<Stream> make(Loop& loop, int descriptor, Endpoint peer);
 
   void start(StreamHandler& handler);
-  void send(SendBatch batch);
-  void send_unhurried(SendBatch batch);
+  void send(SendBatch&& batch);
+  void send_unhurried(SendBatch&& batch);
   void hurry_sent();
   void prefer();
   void pause_receive();

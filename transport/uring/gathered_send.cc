@@ -1,12 +1,13 @@
 #include "transport/uring/gathered_send.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
 
 namespace grey::transport::uring {
 
-void GatheredSend::begin(SendBatch batch) {
+void GatheredSend::begin(SendBatch&& batch) {
   GREY_CHECK(!active_);
   batch_ = std::move(batch);
   active_ = true;
@@ -26,11 +27,17 @@ const msghdr& GatheredSend::next_message() {
   return message_;
 }
 
+ByteView GatheredSend::next_in_one_piece() const noexcept {
+  const ByteView bytes = batch_.piece(piece_).substr(piece_offset_, bytes_max);
+  return bytes.size() == std::min(unsent_bytes(), bytes_max) ? bytes : ByteView();
+}
+
 void GatheredSend::advance(std::size_t size) {
   sent_ += size;
   GREY_CHECK(sent_ <= batch_.size());
+  if (done()) return;
   piece_offset_ += size;
-  while (piece_ < batch_.piece_count() && piece_offset_ >= batch_.piece(piece_).size()) {
+  while (piece_offset_ >= batch_.piece(piece_).size()) {
     piece_offset_ -= batch_.piece(piece_).size();
     ++piece_;
   }

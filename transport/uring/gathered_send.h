@@ -22,10 +22,12 @@ class GatheredSend {
   bool done() const noexcept { return active_ && sent_ == batch_.size(); }
   std::size_t unsent_bytes() const noexcept { return batch_.size() - sent_; }
 
-  void begin(SendBatch batch);
+  void begin(SendBatch&& batch);
   /// The bytes that the next send should offer. Valid until advance() or take().
   const msghdr& next_message();
-  /// The kernel has taken `size` bytes of the last next_message().
+  /// The same bytes if they lie together, otherwise none. Not when done.
+  ByteView next_in_one_piece() const noexcept;
+  /// The kernel has taken `size` of them.
   void advance(std::size_t size);
   /// The batch, cleared, once done.
   SendBatch take();

@@ -40,6 +40,7 @@ TEST(GatheredSend, EveryByteOnceInOrderWhateverTheKernelTakes) {
     while (!send.done()) {
       const Bytes offered = joined(send.next_message());
       ASSERT_FALSE(offered.empty());
+      ASSERT_EQ(send.next_in_one_piece(), send.next_message().msg_iovlen == 1 ? offered : "");
       const std::size_t size = 1 + random.below(offered.size());
       taken += offered.substr(0, size);
       send.advance(size);
