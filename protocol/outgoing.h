@@ -59,10 +59,10 @@ std::uint32_t remaining_ms(MonotonicTime deadline, MonotonicTime now) noexcept;
 /// What waits for credit: first come, first served, with the Priority flag before without.
 class SendQueue {
  public:
-  bool empty() const noexcept { return urgent_.empty() && normal_.empty(); }
+  bool empty() const noexcept { return bytes_ == 0; }  // no envelope is
   /// True if a message of this urgency would not be the next to leave.
   bool is_behind(bool priority) const noexcept {
-    return !urgent_.empty() || (!priority && !normal_.empty());
+    return !empty() && (!priority || !urgent_.empty());
   }
   std::size_t messages() const noexcept { return urgent_.size() + normal_.size(); }
   std::uint64_t bytes() const noexcept { return bytes_; }

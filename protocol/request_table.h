@@ -2,7 +2,6 @@
 // the low bits of the request id: ids are dense, finding one is one array access, and in the steady
 // state nothing is allocated.
 #pragma once
-#include <bit>
 #include <cstdint>
 #include <vector>
 
@@ -25,8 +24,7 @@ constexpr std::uint32_t reply_bytes_allowed(std::uint32_t reply_bytes_max) noexc
 
 class RequestTable {
  public:
-  explicit RequestTable(std::uint32_t size_max)
-      : size_max_(size_max), slots_(std::bit_ceil(size_max < 64 ? 2u * size_max : 128u)) {}
+  explicit RequestTable(std::uint32_t size_max) : size_max_(size_max), slots_(slots_min) {}
 
   std::uint32_t size() const noexcept { return size_; }
   bool is_full() const noexcept { return size_ >= size_max_; }
@@ -61,6 +59,9 @@ class RequestTable {
   }
 
  private:
+  // Ids go round in all of them: with few under way, more slots only cost lines of the cache.
+  static constexpr std::size_t slots_min = 4;
+
   OutstandingRequest& slot(std::uint64_t id) noexcept { return slots_[id & (slots_.size() - 1)]; }
   void grow() {
     std::vector<OutstandingRequest> old(slots_.size() * 2);

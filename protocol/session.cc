@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/prefetch.h"
 #include "protocol/handshake.h"
 #include "protocol/session_core.h"
 
@@ -130,14 +129,14 @@ bool Session::Core::has_output() const noexcept {
   return false;
 }
 
-void Session::Core::take_output(SendBatch& batch, Instant at) {
+void Session::Core::take_output(SendBatch& batch, const Instant& at) {
   GREY_CHECK(batch.empty());
   pump(at);
   writer_.finish(out_);
   bytes_taken_ += out_.size();
   control_budget_.earn(writer_.envelopes() - envelopes_taken_);
   envelopes_taken_ = writer_.envelopes();
-  std::swap(batch, out_);
+  batch.swap(out_);
 }
 
 // Queued messages and chunks take turns, at least one of each if it may go.
@@ -210,7 +209,7 @@ void Session::receive_end(Instant at) { core_->receive_end(at); }
 void Session::tick(Instant at) { core_->tick(at); }
 MonotonicTime Session::next_deadline() const noexcept { return core_->next_deadline(); }
 bool Session::has_output() const noexcept { return core_->has_output(); }
-void Session::take_output(SendBatch& batch, Instant at) { core_->take_output(batch, at); }
+void Session::take_output(SendBatch& batch, const Instant& at) { core_->take_output(batch, at); }
 Result<std::uint64_t> Session::send_request(const RequestOptions& options, const Body& body,
                                             const Instant& at) {
   return core_->send_request(options, body, at);
@@ -242,6 +241,6 @@ std::uint64_t Session::unread_output_bytes() const noexcept { return core_->unre
 MonotonicTime Session::last_progress() const noexcept { return core_->last_progress(); }
 const PeerInfo& Session::peer() const noexcept { return core_->peer(); }
 SessionStats Session::stats() const noexcept { return core_->stats(); }
-void Session::fetch() const noexcept { prefetch(*core_); }
+void Session::fetch() const noexcept { core_->fetch(); }
 
 }  // namespace grey::protocol

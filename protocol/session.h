@@ -116,7 +116,7 @@ class Session {
   /// Moves the bytes to be sent next into `batch`, which must be empty (its memory is reused).
   /// Queued messages and chunks of large ones are serialised now, at most about 256 KiB of them, so
   /// that what is sent meanwhile can be mixed in.
-  void take_output(SendBatch& batch, Instant at);
+  void take_output(SendBatch& batch, const Instant& at);
 
   /// Sends a request, now or when credit comes. Returns its id (for send_cancel). Fails with
   /// overloaded (queue, slots or reply budget are full: nothing was sent), going_away,

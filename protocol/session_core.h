@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 
+#include "base/prefetch.h"
 #include "flowcontrol/credit_window.h"
 #include "protocol/control_budget.h"
 #include "protocol/frame_reader.h"
@@ -26,7 +27,7 @@ class Session::Core {
   void tick(Instant at);
   MonotonicTime next_deadline() const noexcept;
   bool has_output() const noexcept;
-  void take_output(SendBatch& batch, Instant at);
+  void take_output(SendBatch& batch, const Instant& at);
   Result<std::uint64_t> send_request(const RequestOptions& options, const Body& body,
                                      const Instant& at);
   Status send_oneway(const OnewayOptions& options, const Body& body, Instant at);
@@ -53,6 +54,12 @@ class Session::Core {
   }
   const PeerInfo& peer() const noexcept { return peer_; }
   SessionStats stats() const noexcept;
+  [[gnu::always_inline]] void fetch() const noexcept {
+    const auto* const first = reinterpret_cast<const char*>(&config_.lanes);
+    prefetch_bytes(first, 0,
+                   static_cast<std::size_t>(reinterpret_cast<const char*>(this + 1) - first));
+    out_.fetch_room();
+  }
 
  private:
   enum class State : std::uint8_t {
@@ -141,10 +148,14 @@ class Session::Core {
   bool send_next_chunk(Instant at);
   std::size_t next_chunk_bytes(const OutStream& stream) const noexcept;
 
+  // First what no usual message needs: fetch() begins behind it.
+  Error over_;         // why it is over
+  Bytes hello_frame_;  // initiator, until the keys are derived
+  Pings pings_;
+
   SessionConfig config_;
   SessionEvents& events_;
   State state_ = State::idle;
-  Error over_;  // why it is over
   PeerInfo peer_;
 
   FrameReader reader_;
@@ -152,7 +163,6 @@ class Session::Core {
   PayloadOpener opener_;
   FrameWriter writer_;
   SendBatch out_;
-  Bytes hello_frame_;  // initiator, until the keys are derived
 
   flowcontrol::SendWindow send_window_;
   flowcontrol::ReceiveWindow receive_window_{{1, 1}};
@@ -164,7 +174,6 @@ class Session::Core {
   OutStreams out_streams_;
   InStreams in_streams_;
   ControlBudget control_budget_;
-  Pings pings_;
 
   std::uint64_t last_out_stream_ = 0;
   std::uint64_t last_in_stream_ = 0;
