@@ -107,7 +107,17 @@ void ConnectionCore::post_turn() {
   });
 }
 
+// Mostly there is only something to send, for which the time of the last event will do.
 void ConnectionCore::turn() {
+  if (state_ != State::open || draining_ || !ended_.empty() || !turned_away_.empty()) {
+    return turn_with_endings();
+  }
+  flush();
+  turn_posted_ = false;
+  arm(next_own_deadline());
+}
+
+void ConnectionCore::turn_with_endings() {
   Scope scope(*this);
   turn_posted_ = false;
   if (state_ == State::closing && !settled_) settle();
@@ -141,16 +151,15 @@ void ConnectionCore::flush() {
     return;
   }
   if (!send_ended_ && session_.has_output()) {
-    SendBatch batch = std::exchange(spare_, {});
-    session_.take_output(batch, instant());
-    if (!batch.empty()) {
+    const protocol::Instant& at = instant();
+    session_.take_output(spare_, at);
+    if (!spare_.empty()) {
       sending_ = true;
-      in_flight_bytes_ = batch.size();
-      send_started_ = instant().now;
-      if (in_flight_bytes_ > unhurried_bytes_max) return stream_->send(std::move(batch));
-      return stream_->send_unhurried(std::move(batch));
+      in_flight_bytes_ = spare_.size();
+      send_started_ = at.now;
+      if (in_flight_bytes_ > unhurried_bytes_max) return stream_->send(std::move(spare_));
+      return stream_->send_unhurried(std::move(spare_));
     }
-    spare_ = std::move(batch);
   }
   if (state_ == State::closing) close_stream();
 }
@@ -194,8 +203,8 @@ void ConnectionCore::on_receive_end() {
   session_.receive_end(now_);
 }
 
+// No Scope: nobody is told anything from here, and mostly no clock is needed.
 void ConnectionCore::on_sent(SendBatch batch) {
-  Scope scope(*this);
   sending_ = false;
   in_flight_bytes_ = 0;
   spare_ = std::move(batch);

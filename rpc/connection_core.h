@@ -102,6 +102,7 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void fetch_if_idle() const noexcept;
   void post_turn();
   void turn();
+  void turn_with_endings();
   void flush();
   void begin_closing(const Error& reason);
   void settle();
@@ -112,6 +113,8 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void arm(MonotonicTime at);
   void on_timer();
   MonotonicTime next_deadline() const noexcept;
+  /// The same without those of the calls, each of which has set the timer when it was made.
+  MonotonicTime next_own_deadline() const noexcept;
   void check_liveness(Duration late);
   void send_ping();
 

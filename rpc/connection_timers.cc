@@ -10,12 +10,16 @@
 namespace grey::rpc {
 
 MonotonicTime ConnectionCore::next_deadline() const noexcept {
+  return std::min(next_own_deadline(), state_ < State::closing ? deadlines_.next() : never);
+}
+
+MonotonicTime ConnectionCore::next_own_deadline() const noexcept {
   MonotonicTime next = close_deadline_;
   if (sending_ && !stream_closing_) {
     next = std::min(next, send_started_ + options_.write_stall_timeout);
   }
   if (state_ >= State::closing) return next;
-  next = std::min({next, session_.next_deadline(), deadlines_.next(), next_ping_});
+  next = std::min({next, session_.next_deadline(), next_ping_});
   if (silent_since_ != never) next = std::min(next, silent_since_ + options_.liveness_timeout);
   return next;
 }
