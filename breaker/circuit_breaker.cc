@@ -1,7 +1,6 @@
 #include "breaker/circuit_breaker.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/check.h"
 
@@ -72,6 +71,7 @@ void CircuitBreaker::change_to(BreakerState state) {
   ++generation_;
   probe_successes_ = 0;
   buckets_.fill({});
+  counted_until_ = counted_from_;
   std::ranges::fill(leases_, Lease{});
 }
 
@@ -89,12 +89,19 @@ std::int64_t CircuitBreaker::slice(MonotonicTime now) const noexcept {
   return now.time_since_epoch() / (options_.window / bucket_count);
 }
 
+void CircuitBreaker::begin_slice(MonotonicTime now) {
+  const Duration length = options_.window / bucket_count;
+  const std::int64_t number = slice(now);
+  counted_from_ = MonotonicTime(number * length);
+  counted_until_ = counted_from_ + length;
+  counted_bucket_ = static_cast<std::size_t>(number % bucket_count);
+  if (buckets_[counted_bucket_].number != number) buckets_[counted_bucket_] = {number, 0, 0};
+}
+
 void CircuitBreaker::count(bool failure, MonotonicTime now) {
-  // Results come by the dozen with one reading of the clock, and a division is slow.
-  if (std::exchange(counted_at_, now) != now) counted_slice_ = slice(now);
-  const std::int64_t number = counted_slice_;
-  Bucket& bucket = buckets_[static_cast<std::size_t>(number % bucket_count)];
-  if (bucket.number != number) bucket = {number, 0, 0};
+  // Most results are of the same slice as the one before, and a division is slow.
+  if (now < counted_from_ || now >= counted_until_) begin_slice(now);
+  Bucket& bucket = buckets_[counted_bucket_];
   ++bucket.calls;
   if (failure) ++bucket.failures;
 }

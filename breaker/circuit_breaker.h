@@ -87,6 +87,7 @@ class CircuitBreaker {
   void change_to(BreakerState state);
   void open(MonotonicTime now, Random& random);
   void half_open_if_due(MonotonicTime now);
+  void begin_slice(MonotonicTime now);
   void count(bool failure, MonotonicTime now);
   bool is_failing(MonotonicTime now) const noexcept;
   void on_probe_result(Lease& lease, Outcome outcome, MonotonicTime now, Random& random);
@@ -95,8 +96,8 @@ class CircuitBreaker {
   BreakerOptions options_;
   BreakerState state_ = BreakerState::closed;
   std::uint64_t generation_ = 1;
-  MonotonicTime counted_at_{};
-  std::int64_t counted_slice_ = 0;  // of that time
+  MonotonicTime counted_from_{}, counted_until_{};  // the slice of the last result
+  std::size_t counted_bucket_ = 0;
   std::array<Bucket, bucket_count> buckets_;
   MonotonicTime open_until_{};
   Duration open_next_;  // before jitter
