@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/prefetch.h"
 #include "base/random.h"
 #include "protocol/client_events.h"
 
@@ -108,6 +109,8 @@ void SessionLoad::turn() {
 }
 
 void SessionLoad::receive(Line& line, ByteView bytes) {
+  line.session.fetch();
+  prefetch_bytes(line.next.data(), 0, 3 * cache_line_bytes);
   now_ = clock_.now();
   if (bytes.empty()) {
     line.session.receive_end(instant());

@@ -26,6 +26,7 @@ class StoreCalls final : public SessionLoad {
   StoreCalls(const cluster::Ring& ring, const Shape& shape, Versions& versions, Meter& meter)
       : SessionLoad(shape, meter),
         epoch_(ring.topology().epoch),
+        nodes_(ring.topology().nodes.size()),
         keys_(shape),
         own_keys_(shape, static_cast<std::size_t>(shape.connections * shape.depth)),
         values_(shape.value_bytes),
@@ -38,7 +39,7 @@ class StoreCalls final : public SessionLoad {
       for (const cluster::TopologyNode& node : ring.topology().nodes) {
         const auto endpoint = transport::Endpoint::parse(node.endpoint);
         GREY_CHECK(endpoint.has_value());
-        client.lines.push_back(&open(endpoint->port, client.id));
+        client_lines_.push_back(&open(endpoint->port, client.id));
       }
     }
     for (std::uint64_t key = 0; key < shape.keys; ++key) {
@@ -53,7 +54,6 @@ class StoreCalls final : public SessionLoad {
  private:
   struct Client {
     ClientId id;
-    std::vector<Line*> lines;  // in the order of the topology's nodes
     std::uint64_t sequence = 0;
   };
   struct Hand {
@@ -63,13 +63,15 @@ class StoreCalls final : public SessionLoad {
   };
 
   void ask(std::size_t number) override {
-    Client& client = clients_[number / static_cast<std::size_t>(shape_.depth)];
+    const std::uint32_t which =
+        static_cast<std::uint32_t>(number) / static_cast<std::uint32_t>(shape_.depth);
+    Client& client = clients_[which];
     Hand& hand = hands_[number];
     const bool swaps = shape_.operation == Operation::cas || hand.read;
     if (!hand.read) hand.key = swaps ? own_keys_.next(number) : keys_.next();
     const ShortBytes key = key_name(hand.key);
     protocol::RequestOptions options{.reply_bytes_max = 1024, .tenant = tenant};
-    Line& line = *client.lines.at(homes_[hand.key]);
+    Line& line = *client_lines_[which * nodes_ + homes_[hand.key]];
     head_.clear();
     if (shape_.operation == Operation::get || (shape_.operation == Operation::count && !swaps)) {
       options.method = protocol::method::get;
@@ -148,12 +150,14 @@ class StoreCalls final : public SessionLoad {
   }
 
   const std::uint64_t epoch_;
+  const std::size_t nodes_;
   KeyOrder keys_;
   OwnKeys own_keys_;
   ValueCycle values_;
   Versions& versions_;
   std::vector<Hand> hands_;
   std::vector<Client> clients_;
+  std::vector<Line*> client_lines_;  // of one after the other, in the order of the topology's nodes
   std::vector<std::uint8_t> homes_;  // of each key, among the lines
   Bytes head_;
 };

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/prefetch.h"
 #include "base/random.h"
 
 namespace grey::compare {
@@ -25,8 +26,12 @@ class ValueCycle {
   }
   /// Lives as long as the cycle.
   const SharedBytes& next() noexcept {
+    const SharedBytes& value = values_[at_];
     if (++at_ == values_.size()) at_ = 0;
-    return values_[at_];
+    // The servers have had the processor's cache since the last time round.
+    prefetch_bytes(values_[at_].view().data(), 0, 2 * cache_line_bytes);
+    values_[at_].fetch_owners();
+    return value;
   }
 
  private:
