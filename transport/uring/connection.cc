@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/prefetch.h"
 #include "transport/uring/socket.h"
 
 namespace grey::transport::uring {
@@ -226,6 +227,7 @@ void Connection::received(int result, std::uint32_t flags) {
 }
 
 void Connection::take_bytes(std::string_view bytes) {
+  prefetch_bytes(bytes.data(), 0, 2 * cache_line_bytes);  // while the handler finds its own state
   ++loop().counters().receives;
   loop().counters().bytes_received += bytes.size();
   give_up_place();
