@@ -113,6 +113,20 @@ TEST_F(Calls, AnUnansweredCallEndsAtItsDeadlineAndItsLateAnswerIsIgnored) {
   EXPECT_EQ(sink.ended.at(2).body, text("y"));
 }
 
+TEST_F(Calls, EachEndsAtItsOwnDeadlineWhicheverHasSetTheTimer) {
+  connect();
+  const MonotonicTime start = world.now();
+  const std::array<Duration, 4> timeouts{700ms, 100ms, 5s, 2500ms};
+  call(method::echo, text("sets the timer, and is answered"), 9, 50ms);
+  for (std::size_t i = 0; i < timeouts.size(); ++i) call(method::hold, text("x"), i, timeouts[i]);
+  for (const std::size_t i : {1, 0, 3, 2}) {
+    ASSERT_TRUE(world.run_until([&] { return sink.ended.contains(i); }, 10s));
+    EXPECT_EQ(sink.ended.at(i).code, ErrorCode::deadline_exceeded);
+    EXPECT_GE(world.now(), start + timeouts[i]);
+    EXPECT_LE(world.now(), start + timeouts[i] + 10ms);
+  }
+}
+
 TEST_F(Calls, ACallThatHasExpiredNeverLeaves) {
   connect();
   call(method::echo, text("x"), 1, 0ms);

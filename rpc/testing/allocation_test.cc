@@ -1,8 +1,10 @@
 // No heap allocation per call in the steady state: from call() to the completion, through both
 // connections, their sessions, the handler and its responder. The loop and the streams are the
 // smallest that can be, so that all that is counted is this module's and the session's. A binary of
-// its own, because it replaces operator new.
+// its own, because it replaces operator new. Looks at the clock are counted, too.
 #include <gtest/gtest.h>
+
+#include <functional>
 
 #include "base/testing/heap_allocations.h"
 #include "protocol/msgpack_writer.h"
@@ -16,7 +18,10 @@ using namespace std::chrono_literals;
 /// Time that the test moves, tasks in a vector that is reused, one timer slot.
 class TinyLoop final : public transport::Executor {
  public:
-  MonotonicTime now() const override { return now_; }
+  MonotonicTime now() const override {
+    ++looks;
+    return now_;
+  }
   std::int64_t unix_time_ns() const override { return 1; }
   void post(Task task) override { posted_.push_back(std::move(task)); }
   void post_from_any_thread(Task task) override { post(std::move(task)); }
@@ -36,6 +41,8 @@ class TinyLoop final : public transport::Executor {
     return any;
   }
   void advance(Duration by) { now_ += by; }
+
+  mutable int looks = 0;
 
  private:
   MonotonicTime now_{1h};
@@ -109,39 +116,75 @@ protocol::SessionConfig config(protocol::SessionRole role) {
   return config;
 }
 
-TEST(Allocations, NonePerCallInTheSteadyState) {
-  TinyLoop loop;
-  Echo echo;
-  flowcontrol::MemoryBudget budget({64u << 20, 64u << 20, 0, 0, 0});
-  ConnectionOptions options;
-  options.budget = &budget;
-  Connection client(loop, config(protocol::SessionRole::initiator), options, echo, nullptr);
-  Connection server(loop, config(protocol::SessionRole::acceptor), options, echo, &echo);
-  auto client_stream = std::make_unique<TinyStream>();
-  auto server_stream = std::make_unique<TinyStream>();
-  TinyStream& from_client = *client_stream;
-  TinyStream& from_server = *server_stream;
-  server.start(std::move(server_stream));
-  client.start(std::move(client_stream));
-  const auto settle = [&] {
+class SteadyCalls : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    auto client_stream = std::make_unique<TinyStream>();
+    auto server_stream = std::make_unique<TinyStream>();
+    from_client = client_stream.get();
+    from_server = server_stream.get();
+    server.start(std::move(server_stream));
+    client.start(std::move(client_stream));
+    settle();
+    ASSERT_TRUE(client.is_open());
+    msgpack::Writer(body).str(Bytes(100, 'x'));
+  }
+  void settle() {
     for (bool moved = true; moved;) {
       moved = loop.run_posted();
-      moved = from_client.carry_to(from_server) || moved;
-      moved = from_server.carry_to(from_client) || moved;
+      moved = from_client->carry_to(*from_server) || moved;
+      moved = from_server->carry_to(*from_client) || moved;
     }
-  };
-  settle();
-  ASSERT_TRUE(client.is_open());
-
-  Bytes body;
-  msgpack::Writer(body).str(Bytes(100, 'x'));
-  const auto round = [&](int calls) {
+  }
+  void round(int calls) {
     for (int i = 0; i < calls; ++i) {
       client.call({.method = 1, .deadline = loop.now() + 2s}, {body, {}}, echo, 1);
     }
+    loop.looks = 0;
     settle();
     loop.advance(3ms);
+  }
+
+  TinyLoop loop;
+  Echo echo;
+  flowcontrol::MemoryBudget budget{{64u << 20, 64u << 20, 0, 0, 0}};
+  const ConnectionOptions options = [this] {
+    ConnectionOptions with_budget;
+    with_budget.budget = &budget;
+    return with_budget;
+  }();
+  Connection client{loop, config(protocol::SessionRole::initiator), options, echo, nullptr};
+  Connection server{loop, config(protocol::SessionRole::acceptor), options, echo, &echo};
+  TinyStream* from_client = nullptr;
+  TinyStream* from_server = nullptr;
+  Bytes body;
+};
+
+TEST_F(SteadyCalls, OnceMadeLookAtTheClockOnlyWhenBytesArrive) {
+  round(8);
+  EXPECT_EQ(echo.ok, 8);
+  EXPECT_EQ(loop.looks, 2);
+}
+
+// Whoever calls again at once, as against an open breaker, keeps a turn posted for ever.
+TEST_F(SteadyCalls, ThatAreAllRefusedSeeTimePass) {
+  const MonotonicTime start = loop.now();
+  std::vector<Duration> seen;
+  std::function<void()> call = [&] {
+    client.call({.method = 1, .deadline = start}, {}, sink_of([&](const Reply&) {
+                  seen.push_back(client.now() - start);
+                  if (seen.size() < 3) call();
+                }),
+                0);
   };
+  call();
+  do {
+    loop.advance(1s);
+  } while (loop.run_posted());
+  EXPECT_EQ(seen, (std::vector<Duration>{1s, 2s, 3s}));
+}
+
+TEST_F(SteadyCalls, AllocateNothing) {
   for (int i = 0; i < 1000; ++i) round(64);  // every buffer finds its size
   const std::uint64_t before = heap_allocations();
   for (int i = 0; i < 1000; ++i) round(64);
