@@ -49,6 +49,14 @@ TEST_F(CircuitBreakerTest, OldFailuresSlideOutOfTheWindow) {
   EXPECT_EQ(breaker.state(now), BreakerState::closed);
 }
 
+TEST_F(CircuitBreakerTest, FailuresCountAgainInTheMomentInWhichItHasOpenedAndClosed) {
+  open_it();
+  breaker.on_reachable(now);
+  while (breaker.state(now) == BreakerState::half_open) call(Outcome::success);
+  for (int i = 0; i < 20; ++i) call(Outcome::failure);
+  EXPECT_EQ(breaker.state(now), BreakerState::open);
+}
+
 TEST_F(CircuitBreakerTest, OverloadedAndUnknownAreNoFailures) {
   for (int i = 0; i < 1000; ++i) call(i % 2 ? Outcome::overloaded : Outcome::unknown);
   EXPECT_EQ(breaker.state(now), BreakerState::closed);
