@@ -1,7 +1,8 @@
 // A key that is written without a pause stays with its home, whoever looks at it (ADR 0047).
 #include <gtest/gtest.h>
 
-#include <deque>
+#include <algorithm>
+#include <span>
 
 #include "sim/full_stack/testing/with_clients.h"
 
@@ -22,7 +23,10 @@ class HotKey : public WithClients {
     OperationTable& table = connect();
     w.world.run_for(1s);  // it has given up on a node that is silent
     for (int i = 0; i < puts; ++i) {
-      start(table, request(OperationType::put, "hot"));
+      auto write = request(OperationType::put, "hot");
+      write->value = SharedBytes(std::to_string(last_id));
+      ended_before[last_id] = ended.size();
+      start(table, std::move(write));
       w.world.run_for(500us);
       if (i >= puts - 10 * others && i % 10 == 0) other(table);
     }
@@ -36,15 +40,31 @@ class HotKey : public WithClients {
   void put_beside_gets_at(const std::vector<NodeId>& nodes) {
     std::vector<std::unique_ptr<rpc::Channel>> readers;
     for (const NodeId node : nodes) readers.push_back(w.client_of(node));
-    std::deque<cluster::testing::Ended> gets;
     const Ends of_puts = put_beside([&](OperationTable&) {
-      for (const auto& reader : readers) w.get(*reader, "hot", &gets.emplace_back());
+      for (const auto& reader : readers) get_fresh(*reader);
     });
     EXPECT_EQ(of_puts, (Ends{{"ok", puts}}));
-    ASSERT_TRUE(w.run_until_ended());
-    ASSERT_EQ(gets.size(), others * nodes.size());
-    for (const auto& get : gets) ASSERT_TRUE(get.answered && get.code == ErrorCode::ok);
+    EXPECT_TRUE(w.world.run_until([&] { return fresh_gets == others * nodes.size(); }, 10s));
   }
+  /// Not the value of a put that another one has followed from begin to end.
+  void get_fresh(rpc::Channel& reader) {
+    const std::size_t overwritten = ended.empty() ? 0 : ended_before.at(ended.back());
+    Bytes head;
+    protocol::encode_head(protocol::GetRequest{.key = "hot"}, head);
+    reader.call(
+        {.method = protocol::method::get, .deadline = w.world.now() + 5s, .tenant = *tenant},
+        {.head = head}, [this, overwritten](const rpc::Reply& reply) {
+          ASSERT_EQ(reply.code, ErrorCode::ok);
+          protocol::GetReply got;
+          ASSERT_EQ(protocol::decode(reply.body, {}, got), ErrorCode::ok);
+          const std::uint64_t id = std::stoull(Bytes(got.value));
+          ASSERT_EQ(std::ranges::count(std::span(ended).first(overwritten), id), 0);
+          fresh_gets += ended_before.count(id);
+        });
+  }
+
+  std::map<std::uint64_t, std::size_t> ended_before;  // of each put's id: how many, when it began
+  std::size_t fresh_gets = 0;
 };
 
 TEST_F(HotKey, ThoughSwapsFail) {
