@@ -205,6 +205,19 @@ TEST_P(Conformance, StoppingWithEverythingInFlightLeaksNothing) {
   EXPECT_TRUE(watch.expired());
 }
 
+// RandomLives has found it: the batch was reported as sent, and given to the kernel as well.
+TEST_P(Conformance, AnEmptyBatchRightBehindAnotherEndsOnce) {
+  Scene scene(GetParam());
+  Recorder& client = scene.connect(scene.listen_echo());
+  scene.run([&] {
+    client.send("before");
+    client.send(SendBatch());
+  });
+  ASSERT_TRUE(scene.wait([&] { return client.sent == 2 && client.received == "before"; }));
+  scene.run([&] { client.send(" after"); });
+  EXPECT_TRUE(scene.wait([&] { return client.sent == 3 && client.received == "before after"; }));
+}
+
 // Random life on many connections: what arrives is always a prefix of what was sent, and all of it
 // if both ends parted in good order.
 TEST_P(Conformance, RandomLives) {

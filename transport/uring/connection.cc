@@ -248,7 +248,7 @@ void Connection::deliver_held() {
 // Sending.
 
 void Connection::launch_send() {
-  if (sending_ || ending() || !loop().running()) return;
+  if (sending_ || send_.done() || ending() || !loop().running()) return;
   io_uring_sqe* entry = next_entry();
   const unsigned flags = MSG_WAITALL | MSG_NOSIGNAL | (hurried_ ? 0 : MSG_DONTWAIT);
   if (const ByteView only = send_.next_in_one_piece(); !only.empty()) {

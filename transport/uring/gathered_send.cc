@@ -33,8 +33,8 @@ ByteView GatheredSend::next_in_one_piece() const noexcept {
 }
 
 void GatheredSend::advance(std::size_t size) {
+  GREY_CHECK(active_ && size <= unsent_bytes());
   sent_ += size;
-  GREY_CHECK(sent_ <= batch_.size());
   if (done()) return;
   piece_offset_ += size;
   while (piece_offset_ >= batch_.piece(piece_).size()) {
