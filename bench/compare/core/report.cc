@@ -73,7 +73,7 @@ double mean_of(const Contestant& contestant, const std::string& measure) {
   return operations > 0 ? cost / operations : 0;
 }
 
-static bool was_hindered(const Sample& turn) {
+bool was_hindered(const Sample& turn) {
   const auto taken = turn.measures.find(measure::others_percent);
   return taken != turn.measures.end() && taken->second > harmless_percent;
 }
@@ -103,7 +103,7 @@ static std::vector<double> ratios_of(const Row& row, const Target& target,
 Spread found(const Row& row, const Target& target) {
   const std::vector<double> ratios = ratios_of(row, target, std::nullopt);
   Spread spread = spread_of(ratios);
-  if (ratios.empty() || ratios.size() != row.find(target.of)->rounds.size()) return spread;
+  if (!is_complete(row, target)) return spread;
   GREY_CHECK(ratios.size() % row.starts == 0);
   const auto rounds = static_cast<std::ptrdiff_t>(ratios.size() / row.starts);
   std::vector<double> of_starts;
@@ -119,7 +119,7 @@ bool keeps_to(const Target& target, double value) noexcept {
 }
 
 bool is_complete(const Row& row, const Target& target) {
-  const std::size_t rounds = found(row, target).rounds;
+  const std::size_t rounds = ratios_of(row, target, std::nullopt).size();
   return rounds > 0 && rounds == row.find(target.of)->rounds.size();
 }
 

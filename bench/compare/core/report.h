@@ -90,6 +90,8 @@ struct Row {
 
 /// So much of a turn may go to the host, or to systems that ought to rest.
 inline constexpr double harmless_percent = 10;
+/// Whether the systems that ought to rest took more than that.
+bool was_hindered(const Sample& turn);
 
 Spread spread_of(const Contestant& contestant, const std::string& measure);
 /// Of a cost for each operation, over the operations of all rounds (which are equally long); 0 if

@@ -103,6 +103,24 @@ class RowRun {
       tell("round " + std::to_string(round + 1) + " of " + std::to_string(options_.rounds) + " (" +
            std::to_string(turn_length() / milliseconds(1)) + " ms), " + entrants_[next].name);
       take_turn(next, together);
+      repeat_while_hindered(next);
+    }
+  }
+
+  // Whoever's turn it was, and whatever it has achieved. Where the others never rest, that ends
+  // after as many turns as there are rounds, and the rest stand as they are.
+  void repeat_while_hindered(std::size_t entrant) {
+    std::vector<Sample>& turns = row_.contestants[entrant].rounds;
+    const std::size_t repeats_max = (start_ + 1) * static_cast<std::size_t>(options_.rounds);
+    for (; was_hindered(turns.back()) && repeats_ < repeats_max; ++repeats_) {
+      const std::string why = entrants_[entrant].name + ": round " + std::to_string(turns.size()) +
+                              " is taken again, since the other systems took " +
+                              figure(turns.back().measures.at(measure::others_percent)) +
+                              " % of it";
+      tell(why);
+      row_.problems.push_back(why);
+      turns.pop_back();
+      take_turn(entrant, 1);
     }
   }
 
@@ -275,6 +293,7 @@ class RowRun {
   Row row_;
   std::vector<Entrant> entrants_;
   std::size_t start_ = 0;
+  std::size_t repeats_ = 0;
 };
 
 }  // namespace

@@ -66,6 +66,7 @@ struct Script {
   Status started;
   std::vector<std::string> files;  // that it makes when it starts
   std::uint64_t failures = 0;      // in each turn
+  std::size_t hindered_turns = 0;  // its first so many
   std::vector<pid_t> processes;
   std::function<Status(std::size_t round)> on_turn = [](std::size_t) { return Status(); };
   std::vector<Shape> turns;
@@ -92,7 +93,9 @@ class Scripted final : public System {
       return {};
     }
     script_.turns.push_back(shape);
-    meter.adopt({.sample = {.measures = {{measure::per_second, 100},
+    const bool is_hindered = script_.turns.size() <= script_.hindered_turns;
+    meter.adopt({.sample = {.measures = {{measure::per_second, is_hindered ? 50 : 100},
+                                         {measure::others_percent, is_hindered ? 50 : 0},
                                          {measure::servers_cpu_us, 1},
                                          {measure::generator_cpu_us, 1}}},
                  .operations = 100,
@@ -132,6 +135,23 @@ class CompareRunner : public ::testing::Test {
   std::vector<SystemKind> kinds;
   std::map<std::string, Script> scripts;
 };
+
+TEST_F(CompareRunner, AHinderedTurnIsTakenAgainAndThatIsTold) {
+  scripts["b"].hindered_turns = 2;
+  const Row row = run();
+  EXPECT_EQ(scripts["b"].turns.size(), 5u);
+  EXPECT_EQ(found(row, row.targets[0]).most, 1);
+  EXPECT_EQ(verdict(row, row.targets[0]), "met");
+  const auto told = HasSubstr("b: round 1 is taken again");
+  EXPECT_THAT(row.problems, ElementsAre(told, told));
+}
+
+TEST_F(CompareRunner, SystemsThatNeverRestWinNothing) {
+  scripts["b"].hindered_turns = 1000;
+  const Row row = run();
+  EXPECT_EQ(scripts["b"].turns.size(), 6u);
+  EXPECT_EQ(verdict(row, row.targets[0]), "flattered by disturbed rounds");
+}
 
 TEST_F(CompareRunner, EachRoundBeginsWithAnotherSystemAndWithOtherKeys) {
   std::string order;
