@@ -194,8 +194,8 @@ Status Journal::recover(const Replay& replay) {
   for (Found& each : found) {
     if (each.has_list && !is_needed(each)) {
       // If its list is damaged nobody knows what is in use: all, then, for ever.
-      options_.kept->add({each.file.number, each.file.bytes},
-                         each.was_read ? each.file.bytes : each.file.kept_bytes);
+      options_.kept->add_found({each.file.number, each.file.bytes},
+                               each.was_read ? each.file.bytes : each.file.kept_bytes);
     } else {
       each.file.kept_bytes = 0;  // what is in it comes with the replay
       others_.push_back(std::move(each.file));

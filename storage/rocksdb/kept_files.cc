@@ -15,10 +15,15 @@ constexpr std::uint64_t slack_files = 2;
 }  // namespace
 
 void KeptFiles::add(const JournalFileSize& file, std::uint64_t used_bytes) {
+  add_found(file, used_bytes);
+  const std::lock_guard lock(mutex_);
+  ++added_;
+}
+
+void KeptFiles::add_found(const JournalFileSize& file, std::uint64_t used_bytes) {
   const std::lock_guard lock(mutex_);
   kept_[file.number] = {.bytes = file.bytes, .used_bytes = used_bytes};
   bytes_ += file.bytes;
-  ++added_;
 }
 
 void KeptFiles::add_free(const JournalFileSize& file) {

@@ -21,6 +21,8 @@ class KeptFiles {
  public:
   /// `used_bytes`: of what in it may be in use. They only get fewer: nothing is written there.
   void add(const JournalFileSize& file, std::uint64_t used_bytes);
+  /// The same for one that a start has found, which is no sign of a busy journal: not in added().
+  void add_found(const JournalFileSize& file, std::uint64_t used_bytes);
 
   /// A file that may be written over or removed.
   void add_free(const JournalFileSize& file);

@@ -50,7 +50,6 @@ ValueCleaner::~ValueCleaner() {
 
 void ValueCleaner::run() {
   give_way(ProcessorShare::third);
-  to_.kept.end_period();  // what a start has found is no sign of a busy journal
   while (rest(interval_)) {
     std::optional<std::uint64_t> file;
     do {

@@ -254,9 +254,7 @@ TEST(KeptFiles, AreWorthCleaningWhileLittleIsInUse) {
 
 TEST(KeptFiles, AreFreeInKeepingWithWhatIsInUse) {
   KeptFiles files;
-  for (std::uint64_t number = 1; number <= 40; ++number) files.add({number, 100}, 90);
-  files.end_period();
-  files.end_period();
+  for (std::uint64_t number = 1; number <= 40; ++number) files.add_found({number, 100}, 90);
   for (std::uint64_t number = 1; number <= 20; ++number) files.release(number);
   EXPECT_EQ(files.take_surplus(), 1u) << "all take 4,000, twice of what is in use is 3,600";
   for (int left = 3; left > 0; --left) EXPECT_NE(files.take_surplus(), std::nullopt);
