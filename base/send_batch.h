@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/check.h"
 #include "base/prefetch.h"
 
 namespace grey {
@@ -60,6 +61,7 @@ class SendBatch {
   std::size_t piece_count() const noexcept { return front_count() + (tail().empty() ? 0 : 1); }
   /// The i-th piece in order, never empty; valid until the batch is changed, cleared or destroyed.
   ByteView piece(std::size_t i) const noexcept {
+    GREY_CHECK(i < piece_count());
     return i < front_count() ? view_of(front_->pieces[i]) : tail();
   }
   /// All pieces joined (for tests and slow paths).

@@ -107,12 +107,15 @@ void ConnectionCore::post_turn() {
   });
 }
 
+bool ConnectionCore::has_endings() const noexcept {
+  return state_ != State::open || draining_ || !ended_.empty() || !turned_away_.empty();
+}
+
 // Mostly there is only something to send, for which the time of the last event will do.
 void ConnectionCore::turn() {
-  if (state_ != State::open || draining_ || !ended_.empty() || !turned_away_.empty()) {
-    return turn_with_endings();
-  }
-  flush();
+  if (!has_endings()) flush();
+  // Also if the flush has brought one: it could post no turn for it.
+  if (has_endings()) return turn_with_endings();
   turn_posted_ = false;
   arm(next_own_deadline());
 }

@@ -101,6 +101,7 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void read_clocks() { now_ = {executor_.now(), executor_.unix_time_ns()}; }
   void fetch_if_idle() const noexcept;
   void post_turn();
+  bool has_endings() const noexcept;
   void turn();
   void turn_with_endings();
   void flush();
