@@ -78,10 +78,12 @@
   client(3, cas, 1, BIT(6))
 #define MESSAGES ACCEPT(4) ACCEPT(6)
 #endif
+#if SCENARIO == 1 || SCENARIO == 3 || SCENARIO == 4
+#define REPLICAS_DIFFER /* a CAS of the home looks at its own */
+#endif
 #ifdef LAST_WRITE
 #define VALUE_AT_FIRST LAST_WRITE
 #else
-#define LAST_WRITE 0
 #define VALUE_AT_FIRST 1
 #endif
 #define FAST(i) ((HOME == 1 -> 2 : HOME) + (i))
@@ -90,7 +92,7 @@
 #include "replica.pml"
 
 byte turn = 1;
-byte last_write = LAST_WRITE; /* its last chosen one under the promise; 0: nothing to build on */
+byte missed;     /* its last write that was chosen without its own replica */
 bool in_doubt;   /* an attempt's outcome is not known: no CAS in one round */
 bool raised;     /* it has prepared the key above its promise */
 byte made_at;    /* rule 20: the ballot at which the overtaking write is chosen */
@@ -100,11 +102,23 @@ byte made_at;    /* rule 20: the ballot at which the overtaking write is chosen 
 #endif
 #define IS_FAST(b) ((b) > HOME && (b) <= FAST(2))
 
+/* Rule 9. The home's own replica is A. That the home does not see what that holds, or that
+ * another key raises `missed`, only makes it read, which it may do in any case. */
+#define OWN accepted[0]
+#ifdef OWN_REPLICA_MISSES_NOTHING
+#define OWN_IS_LAST_WRITE IS_FAST(OWN)
+#elif defined(HOME_BUILDS_ON_ANY_RECORD)
+#define OWN_IS_LAST_WRITE (OWN >= missed)
+#else
+#define OWN_IS_LAST_WRITE (IS_FAST(OWN) && OWN >= missed)
+#endif
+
 #define BEFORE_ANSWER \
   made_at = ((SCENARIO == 5 || SCENARIO == 6) && me == 1 -> ballot : made_at); \
   if \
-  :: IS_HOMES(me) && IS_FAST(ballot) -> last_write = ballot; in_doubt = false \
-  :: IS_HOMES(me) && !IS_FAST(ballot) -> forget_key() \
+  :: IS_HOMES(me) && IS_FAST(ballot) -> \
+     missed = (HAS(held_by[ballot], 0) -> missed : ballot); in_doubt = false \
+  :: IS_HOMES(me) && !IS_FAST(ballot) -> ban_key() \
   :: else \
   fi
 #define AFTER_END \
@@ -114,11 +128,10 @@ byte made_at;    /* rule 20: the ballot at which the overtaking write is chosen 
   fi
 /* The caller's deadline has passed: the outcome stays unknown. */
 #define MAY_GIVE_UP \
-  :: atomic { IS_HOMES(me) -> forget_key(); printf("client %d: outcome unknown\n", me); goto over }
+  :: atomic { IS_HOMES(me) -> ban_key(); printf("client %d: outcome unknown\n", me); goto over }
 
-inline forget_key() {
-#ifndef CACHE_KEPT_IN_DOUBT
-  last_write = 0;
+inline ban_key() {
+#ifndef NO_BAN_IN_DOUBT
   in_doubt = true;
 #endif
   raised = raised || !IS_FAST(ballot)
@@ -166,12 +179,12 @@ proctype WriteAtHome(byte me; short own) {
        goto accepting
     :: !raised && IS_CONDITIONAL(me) && !in_doubt ->
        if
-       :: last_write != 0 && VALUE_AT(last_write) == expected_by[me] -> /* rule 9 */
+       :: OWN_IS_LAST_WRITE && VALUE_AT(OWN) == expected_by[me] -> /* rule 9 */
           ballot = FAST(me);
-          base[ballot] = last_write;
+          base[ballot] = OWN;
           send_accept(me, proposal);
           goto accepting
-       :: else
+       :: skip
        fi
     fi
   }

@@ -76,6 +76,14 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
     ++p->keys;
     return p;
   }
+  if (kind == "swamped") {
+    constexpr std::string_view others[] = {"home", "home", "hostile", "purge", "memory"};
+    auto p = draw(others[random.below(std::size(others))], random);
+    p->kind = kind;
+    p->is_swamped = true;
+    ++p->keys;
+    return p;
+  }
   Profile p = base_profile(random);
   p.kind = kind;
   p.draw_options(random);

@@ -51,6 +51,8 @@ struct Profile {
   bool is_patient = true;
   /// Coordinators have room for one value at a time, as if all were large.
   bool is_cramped = false;
+  /// Replicas refuse when a few requests wait for their disks, those of their own node included.
+  bool is_swamped = false;
 
   /// Time between two faults; zero: none.
   Duration fault_interval_max{};
@@ -92,7 +94,8 @@ struct Profile {
   /// "purge": one or two keys, removed, purged and written again all the time; "memory": nodes lose
   /// what is on their disks, again and again; "home": homes that lose their
   /// promises; "wide": five to nine nodes and every kind of fault; "busy": replicas accept without
-  /// reading; "cramped": writes wait for room. Empty for an unknown kind.
+  /// reading; "cramped": writes wait for room; "swamped": replicas refuse. Empty for an unknown
+  /// kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

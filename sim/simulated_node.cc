@@ -82,6 +82,7 @@ void SimulatedNode::boot() {
   if (profile_.is_soon_busy) {
     options.replica.busy = {std::chrono::milliseconds(300), 1, std::chrono::milliseconds(500)};
   }
+  if (profile_.is_swamped) options.replica.waiting_max = 1u << random_.below(4);
   options.replica.bugs = bugs_;
   options.replica.memory_lost = memory_lost_;
   // Soon, so that repair meets writes that are under way.

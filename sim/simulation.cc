@@ -261,7 +261,7 @@ Result<RunReport> run_simulation(const RunOptions& options) {
   if (!profile) {
     return fail(ErrorCode::usage, "unknown profile '" + options.profile +
                                       "'; there are calm, hostile, contention, expiry, repair, "
-                                      "purge, memory, home, wide, busy and cramped");
+                                      "purge, memory, home, wide, busy, cramped and swamped");
   }
   options.reduction.apply(*profile);
   return Run(options, *std::move(profile), random).run();

@@ -53,6 +53,7 @@ std::vector<Block> blocks() {
     out.push_back({"home", i, seeds_per_block / 2});
     out.push_back({"busy", i, seeds_per_block / 2});
     out.push_back({"cramped", i, seeds_per_block / 5});
+    out.push_back({"swamped", i, seeds_per_block / 5});
   }
   out.push_back({"calm", 0});
   return out;

@@ -59,7 +59,6 @@ struct MemoryPlan {
 
   // State.
   std::uint64_t replica_cache_bytes = 0;
-  std::uint64_t home_cache_bytes = 0;
   std::uint64_t connections_bytes = 0;  // that idle ones keep
 
   // Engine; the first three of the whole node.

@@ -50,7 +50,6 @@ StoreNodeOptions store_options(const NodeConfig& config, const MemoryPlan& plan,
   options.replica.self = config.node;
   options.replica.process = {environment.incarnation, environment.process_nonce};
   options.replica.cache_bytes_max = plan.replica_cache_bytes;
-  options.coordinator.cached_bytes_max = plan.home_cache_bytes;
   options.coordinator.reply_values_bytes_max = plan.reply_values_bytes;
   options.coordinator.operations_max = plan.operations_max;
   options.coordinator.operation_bytes_max = plan.operation_bytes;

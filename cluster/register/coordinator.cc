@@ -35,7 +35,6 @@ Coordinator::Coordinator(const CoordinatorOptions& options, Random random,
       random_(random),
       environment_(environment),
       next_sequence_(options.sequence_first),
-      home_keys_(options.cached_writes_max, options.cached_bytes_max),
       read_patience_(options.patience_max),
       write_patience_(options.patience_max) {}
 
@@ -158,11 +157,11 @@ Step Coordinator::first_step_at_home(Operation& operation, const HomeRange& home
   if (!is_majority_connected(request.placement.replicas)) return operation.begin_prepare();
   if (request.kind != OperationKind::cas) return operation.begin_home_accept(home.promise, nullptr);
   if (home_keys_.fast_cas_banned(key, home.promise)) return operation.begin_prepare();
-  const Record* cached = home_keys_.last_write(key, home.promise);
-  if (cached != nullptr && cached->expired(unix_time_ms())) return operation.begin_prepare();
-  if (cached != nullptr &&
-      (request.expected.matches(*cached) || options_.bugs.has(PlantedBug::home_fails_from_cache))) {
-    return operation.begin_home_accept(home.promise, cached);
+  const Record* const last = last_write(request, home);
+  if (last != nullptr && last->expired(unix_time_ms())) return operation.begin_prepare();
+  if (last != nullptr &&
+      (request.expected.matches(*last) || options_.bugs.has(PlantedBug::home_fails_from_cache))) {
+    return operation.begin_home_accept(home.promise, last);
   }
   return operation.begin_home_read(home.promise);
 }
@@ -304,23 +303,16 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
 }
 
 // Answers come in bursts, in the order in which their operations began, and by then the processor
-// has forgotten these. So each answer has one more step fetched for each of the next few: the
-// operation, what that points to, and so on.
+// has forgotten these. So each answer has a later operation fetched, and what a nearer one points
+// to.
 [[gnu::always_inline]] inline void Coordinator::fetch_following(OperationHandle handle) const {
   operations_.fetch(handle + 6);
   if (const Running* const third = operations_.find(handle + 3)) {
     prefetch(third->home);
     third->operation.fetch_reports();
     third->operation.request().value.fetch_owners();
-    if (third->operation.has_turn()) {
-      home_keys_.fetch_place(third->in_home_keys);
-      turns_.fetch_place(third->in_turns);
-    }
+    if (third->operation.has_turn()) turns_.fetch_place(third->in_turns);
   }
-  const Running* const second = operations_.find(handle + 2);
-  if (second != nullptr && second->operation.has_turn()) home_keys_.fetch(second->in_home_keys);
-  const Running* const next = operations_.find(handle + 1);
-  if (next != nullptr && next->operation.has_turn()) home_keys_.fetch_value(next->in_home_keys);
 }
 
 void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply,
@@ -501,25 +493,6 @@ void Coordinator::note_lagging(const Running& running, const OperationResult& re
     if (silent || running.operation.may_lack_record(i, result.record)) {
       environment_.note_lagging(request.key, replicas.nodes[i]);
     }
-  }
-}
-
-// What the home may believe of the key from now on (rules 9 and 18).
-void Coordinator::after_write(const Running& running, const OperationResult& result) {
-  const OperationRequest& request = running.operation.request();
-  const HomeRange& home = running.home;
-  if (home.state == HomeRange::State::idle) return;
-  const ByteView key = request.key.packed;
-  if (result.fast_path && is_write(request.kind) &&
-      result.record.ballot.same_interval(home.promise)) {
-    home_keys_.remember(key, home.promise, result.record);
-    return;
-  }
-  if (running.operation.prepared()) home_keys_.mark_raised(key, home.promise);
-  if (running.operation.attempted() || running.operation.prepared()) {
-    home_keys_.forget(key);
-    home_keys_.ban_fast_cas(key, home.promise);
-    renew_marks();
   }
 }
 

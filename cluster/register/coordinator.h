@@ -58,6 +58,11 @@ class CoordinatorEnvironment {
   /// The answer of this node's own replica to a READ, if it can give it now. If not, nothing has
   /// happened, and send() brings it.
   virtual std::optional<ReplicaReply> read_own(const ReplicaRequest&) { return std::nullopt; }
+  /// What this node's own replica has accepted last of a key, if that is at hand: it is durable, or
+  /// will be unless the process ends. It is no vote. Valid until the replica is asked for anything.
+  virtual const Record* own_record(RangeToken, ByteView /*key*/, bool /*wants_value*/) const {
+    return nullptr;
+  }
   /// Whether messages to the node are worth sending, as far as is known; never decides what is
   /// committed.
   virtual bool reachable(NodeId node) const = 0;
@@ -108,8 +113,6 @@ struct CoordinatorOptions {
   Duration slow_after = Duration::max();  // operations that tell their stages
   std::size_t queue_per_key_max = 4096;
   std::size_t marks_max = 65536;
-  std::size_t cached_writes_max = 100'000;
-  std::size_t cached_bytes_max = 16u << 20;
   /// Values in replies that operations under way keep. An operation whose first value does not fit
   /// ends as overloaded, unless it has been proposed already; further copies are not refused.
   std::size_t reply_values_bytes_max = 256u << 20;
@@ -247,7 +250,7 @@ class Coordinator final : private BallotSource {
     std::uint8_t nearest = 0;  // of the current round
     Step round = {};           // what it asks
     std::uint32_t step = 0;
-    NameHash in_home_keys = {}, in_turns = {};  // of its key, once it has asked for the turn
+    NameHash in_turns = {};  // of its key, once it has asked for the turn
     bool is_in_line = false;
     Room room = Room::none;  // for its value
     std::uint8_t overtaken_in_vain = 0;
@@ -278,6 +281,9 @@ class Coordinator final : private BallotSource {
   void run_ready(MonotonicTime now);
   void run_write(OperationHandle handle, Running& running, MonotonicTime now);
   Step first_step_at_home(Operation& operation, const HomeRange& home);
+  /// Rule 9: the home's last chosen write of the key, or null if that takes a read.
+  const Record* last_write(const OperationRequest& request, const HomeRange& home) const;
+  bool own_replica_has(const Operation& write, const Ballot& chosen) const;
   bool is_connected(NodeId node) const {
     return node == options_.self || environment_.is_connected(node);
   }

@@ -304,6 +304,35 @@ TEST_F(CoordinatorHome, ACasOnTheLastWriteIsOneRoundAndAMismatchIsRead) {
   EXPECT_EQ(cluster_.value(miss), "2");
 }
 
+TEST_F(CoordinatorHome, ACasDoesNotBuildOnAnOwnReplicaThatIsBehind) {
+  write(1, "1");
+  const OperationHandle put = cluster_.start(1, ScriptedCluster::put(1, "2"));
+  cluster_.exchange(put, {2, 3});
+  ASSERT_TRUE(cluster_.result(put).fast_path);
+  const OperationHandle stale = cluster_.start(1, ScriptedCluster::cas(2, "1", "3"));
+  EXPECT_TRUE(cluster_.latest(stale, 1).is<ReadRequest>());
+  cluster_.round_trip(cluster_.latest(put, 1));
+  cluster_.exchange(stale, {1, 2});
+  EXPECT_EQ(cluster_.error(stale), ErrorCode::precondition_failed);
+
+  const OperationHandle fresh = cluster_.start(1, ScriptedCluster::cas(3, "2", "3"));
+  EXPECT_TRUE(cluster_.latest(fresh, 1).is<AcceptRequest>()) << "it has caught up";
+}
+
+TEST_F(CoordinatorHome, AnEarlierWriteThatEndsLaterHidesNoMissedOne) {
+  write(1);
+  const OperationHandle early =
+      cluster_.start(1, ScriptedCluster::on_key(ScriptedCluster::put(1, "0"), "other"));
+  const ReplicaReply vote = cluster_.deliver(cluster_.latest(early, 2));
+  cluster_.exchange(early, {3});
+  write(1, "1");
+  cluster_.exchange(cluster_.start(1, ScriptedCluster::put(2, "2")), {2, 3});
+  cluster_.answer(cluster_.latest(early, 2), vote);
+  ASSERT_TRUE(cluster_.result(early).fast_path);
+  const OperationHandle stale = cluster_.start(1, ScriptedCluster::cas(3, "1", "3"));
+  EXPECT_TRUE(cluster_.latest(stale, 1).is<ReadRequest>());
+}
+
 TEST_F(CoordinatorHome, ACasOnAnUnknownKeyReadsUnderThePromise) {
   write(outsider, "1");
   home().note_range_round(range, 5);  // so that its interval is above that write

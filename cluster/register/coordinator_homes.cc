@@ -1,6 +1,8 @@
 // The promises of ranges: taking them, losing them, and what is told of those of others (rule 18).
+// And what a home may believe of a key under one (rule 9).
 #include <algorithm>
 
+#include "base/check.h"
 #include "cluster/register/coordinator.h"
 
 namespace grey::cluster {
@@ -126,6 +128,47 @@ void Coordinator::note_promise(HomeRange& home, const Ballot& promise, Monotonic
   home.state = HomeRange::State::idle;
   home.promise = {};
   home.not_before = now + random_.between(Duration(0), options_.lost_promise_delay_max);
+}
+
+const Record* Coordinator::last_write(const OperationRequest& request,
+                                      const HomeRange& home) const {
+  const Record* const own = environment_.own_record(request.placement.range, request.key.packed,
+                                                    request.expected.needs_value());
+  if (own == nullptr || options_.bugs.has(PlantedBug::home_builds_on_any_record)) return own;
+  return home.is_last_write(own->ballot) ? own : nullptr;
+}
+
+// Mostly it has voted. If not, its disk is most likely only the slowest.
+bool Coordinator::own_replica_has(const Operation& write, const Ballot& chosen) const {
+  if (options_.bugs.has(PlantedBug::own_replica_misses_nothing)) return true;
+  const Placement& placement = write.request().placement;
+  const int self = placement.replicas.index_of(options_.self);
+  GREY_CHECK(self >= 0);
+  if (write.granted(static_cast<std::size_t>(self))) return true;
+  const Record* const own =
+      environment_.own_record(placement.range, write.request().key.packed, false);
+  return own != nullptr && own->ballot == chosen;
+}
+
+// What the home may believe of the key from now on (rules 9 and 18).
+void Coordinator::after_write(const Running& running, const OperationResult& result) {
+  const Operation& operation = running.operation;
+  HomeRange& home = running.home;
+  if (home.state == HomeRange::State::idle) return;
+  const ByteView key = running.name();
+  const Ballot& ballot = result.record.ballot;
+  if (result.fast_path && is_write(operation.request().kind) &&
+      ballot.same_interval(home.promise)) {
+    if (!own_replica_has(operation, ballot)) {
+      home.missed_sequence = std::max(home.missed_sequence, ballot.sequence);
+    }
+    return home_keys_.lift_ban(key);
+  }
+  if (operation.prepared()) home_keys_.mark_raised(key, home.promise);
+  if (operation.attempted() || operation.prepared()) {
+    home_keys_.ban_fast_cas(key, home.promise);
+    renew_marks();
+  }
 }
 
 // Marks may not be forgotten under the promises they belong to, so a full table ends those

@@ -67,7 +67,7 @@ bool Coordinator::is_majority_on_its_way(const Running& running, MonotonicTime n
   std::size_t granted = 0, coming = 0;
   for (std::size_t i = 0; i < replicas.count; ++i) {
     if (operation.settled(i)) {
-      granted += operation.useless(i) ? 0 : 1;
+      granted += operation.granted(i) ? 1 : 0;
     } else {
       coming += environment_.has_progressed(replicas.nodes[i], now - options_.step_timeout) ? 1 : 0;
     }

@@ -18,7 +18,6 @@ static bool is_plain_write(const OperationRequest& request) {
 
 // True if it has the turn now. If not it waits, or it has ended because too many do.
 bool Coordinator::ask_for_turn(OperationHandle handle, Running& running, MonotonicTime now) {
-  running.in_home_keys = home_keys_.hash_of(running.name());
   running.in_turns = turns_.hash_of(running.name());
   if (Running* const ahead = turns_.find(running.name(), running.in_turns)) {
     wait_in_line(handle, running, *ahead, now);

@@ -58,19 +58,9 @@ class NameTable {
     }
     return places;
   }
-  /// The same for one name, in two steps with other work between them.
+  /// Has the processor fetch where to look for one name.
   [[gnu::always_inline]] void fetch_place(NameHash hash) const noexcept {
     if (size_ > 0) __builtin_prefetch(&slots_[home_of(hash)]);
-  }
-  [[gnu::always_inline]] void fetch(NameHash hash) const noexcept {
-    if (const T* const object = likely(hash)) prefetch(*object);
-  }
-  /// Its object, unless two names have one hash: good for fetching only.
-  const T* likely(NameHash hash) const noexcept {
-    if (size_ == 0) return nullptr;
-    std::size_t at = home_of(hash);
-    while (slots_[at].object != nullptr && slots_[at].hash != hash) at = behind(at);
-    return slots_[at].object;
   }
   /// The one that is there.
   T& at(ByteView name) const {
@@ -116,6 +106,13 @@ class NameTable {
   std::size_t behind(std::size_t at) const noexcept { return (at + 1) & (slots_.size() - 1); }
   std::size_t distance(std::size_t from, std::size_t to) const noexcept {
     return (to - from) & (slots_.size() - 1);
+  }
+
+  /// Its object, unless two names have one hash: good for fetching only.
+  const T* likely(NameHash hash) const noexcept {
+    std::size_t at = home_of(hash);
+    while (slots_[at].object != nullptr && slots_[at].hash != hash) at = behind(at);
+    return slots_[at].object;
   }
 
   void place(const Slot& slot) noexcept {

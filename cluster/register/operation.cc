@@ -32,7 +32,7 @@ std::size_t Operation::reply_value_bytes() const noexcept {
 
 Step Operation::begin_prepare() { return prepare(); }
 
-Step Operation::begin_home_accept(const Ballot& home, const Record* cached) {
+Step Operation::begin_home_accept(const Ballot& home, const Record* last_write) {
   home_ = home;
   note_round(home.round);  // rule 12: whatever is prepared later goes above this attempt
   fast_ = true;
@@ -40,11 +40,11 @@ Step Operation::begin_home_accept(const Ballot& home, const Record* cached) {
   GREY_CHECK(b.same_interval(home));
   if (request_.kind == OperationKind::cas) {
     // Rule 9: only the home's own last chosen write of this promise may be built on unseen.
-    GREY_CHECK(cached != nullptr);
-    const bool matches = request_.expected.matches(*cached);
+    GREY_CHECK(last_write != nullptr);
+    const bool matches = request_.expected.matches(*last_write);
     GREY_CHECK(matches || bugs_.has(PlantedBug::home_fails_from_cache));
-    if (!matches) return finish(ErrorCode::precondition_failed, *cached);
-    return accept(proposal_on(cached->ballot, b), Purpose::proposal);
+    if (!matches) return finish(ErrorCode::precondition_failed, *last_write);
+    return accept(proposal_on(last_write->ballot, b), Purpose::proposal);
   }
   Record record = proposal_on({}, b);
   // Rule 8: a blind write's base is unknown.

@@ -122,8 +122,8 @@ class Operation {
   /// Starts by preparing a ballot of its own: any coordinator, any key (also for resolve).
   Step begin_prepare();
   /// Starts a put or remove with one ACCEPT under the range promise `home` (rule 8), or a cas on
-  /// `cached`, the home's last chosen write of this promise (rule 9).
-  Step begin_home_accept(const Ballot& home, const Record* cached);
+  /// `last_write`, the home's last chosen write of this promise (rule 9).
+  Step begin_home_accept(const Ballot& home, const Record* last_write);
   /// Starts a cas by reading under the range promise `home` (rule 10).
   Step begin_home_read(const Ballot& home);
 
@@ -162,6 +162,8 @@ class Operation {
   std::size_t reply_value_bytes() const noexcept;
   /// True if `replica` has answered the current step, or will not.
   bool settled(std::size_t replica) const noexcept { return votes_[replica] != Vote::none; }
+  /// True if `replica` has said yes to the current step; after the end, to the last one.
+  bool granted(std::size_t replica) const noexcept { return votes_[replica] == Vote::granted; }
   /// True once `replica` can add nothing to the current step: it refused, or will not answer.
   bool useless(std::size_t replica) const noexcept {
     return votes_[replica] == Vote::refused || votes_[replica] == Vote::lost;

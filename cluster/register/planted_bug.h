@@ -40,6 +40,8 @@ enum class PlantedBug : std::uint8_t {
   blind_write_claims_base,
   home_writes_side_by_side,
   home_fails_from_cache,
+  home_builds_on_any_record,
+  own_replica_misses_nothing,
   // 11 and 12: doubt
   in_doubt_by_last_attempt,
   newer_means_died,

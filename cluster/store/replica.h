@@ -103,6 +103,9 @@ class Replica {
   /// Its state of a key, if it may speak of it now: it is in memory, all of it is on stable
   /// storage, and it has a vote. Else handle() is the way.
   std::optional<Sight> look(RangeToken range, ByteView key, bool wants_value);
+  /// Its record likewise, but also while that is on its way to the disk: only for who knows by
+  /// other means that it is chosen. Else null.
+  const Record* accepted(RangeToken range, ByteView key, bool wants_value) const;
   /// Has the processor fetch what it holds of these keys, fetched_together_max at most, at once.
   void fetch(std::span<const ByteView> keys) const;
   /// The same for the state of a range.
@@ -203,6 +206,7 @@ class Replica {
     std::list<Entry>::iterator place;
   };
 
+  Entry* entry_at_hand(const RangeState& range, ByteView key, bool wants_value) const;
   Entry& entry_for(const ReplicaRequest& request);
   bool may_stay_unread(const ReplicaRequest& request);
   void load(Entry& entry);

@@ -1,4 +1,4 @@
-// Reads that need no waiting. They pass the gate by: nothing that they see is behind it.
+// Reads that need no waiting. They pass the gate by: nothing that they answer is behind it.
 #include <algorithm>
 
 #include "base/prefetch.h"
@@ -6,16 +6,31 @@
 
 namespace grey::cluster {
 
-std::optional<Replica::Sight> Replica::look(RangeToken range, ByteView key, bool wants_value) {
+Replica::Entry* Replica::entry_at_hand(const RangeState& range, ByteView key,
+                                       bool wants_value) const {
   Entry* const entry = failed_ ? nullptr : entries_.find(key);
-  const auto* const held = range_states_.find(range);
-  if (entry == nullptr || held == nullptr) return std::nullopt;
-  const HeldRange& state = held->second;
+  if (entry == nullptr) return nullptr;
   // Rules 16 and 17.
-  const bool has_vote = entry->load_error == ErrorCode::ok && state.memory == RangeMemory::whole;
-  const bool is_durable = std::max(entry->changed_in, state.changed_in) <= durable_number_;
+  const bool has_vote = entry->load_error == ErrorCode::ok && range.memory == RangeMemory::whole;
   const bool is_there = entry->calls_open == 0 && !(wants_value && entry->value_left_out);
-  if (!has_vote || !is_durable || !is_there) return std::nullopt;
+  return has_vote && is_there ? entry : nullptr;
+}
+
+const Record* Replica::accepted(RangeToken range, ByteView key, bool wants_value) const {
+  const auto* const held = range_states_.find(range);
+  if (held == nullptr) return nullptr;
+  const Entry* const entry = entry_at_hand(held->second, key, wants_value);
+  return entry == nullptr ? nullptr : &entry->state.accepted;
+}
+
+std::optional<Replica::Sight> Replica::look(RangeToken range, ByteView key, bool wants_value) {
+  const auto* const held = range_states_.find(range);
+  if (held == nullptr) return std::nullopt;
+  const HeldRange& state = held->second;
+  Entry* const entry = entry_at_hand(state, key, wants_value);
+  if (entry == nullptr || std::max(entry->changed_in, state.changed_in) > durable_number_) {
+    return std::nullopt;
+  }
   ++counters_.requests;
   ++counters_.cache_hits;
   touch(*entry);

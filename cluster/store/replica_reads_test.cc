@@ -17,6 +17,9 @@ class ReplicaReads : public ReplicaTest {
     replica_->check_invariants();
     return seen;
   }
+  const Record* accepted(ByteView key, bool wants_value = true) {
+    return replica_->accepted(range, name_of(key).packed, wants_value);
+  }
   std::optional<ReplicaReply> read_at_once(ByteView key) {
     return replica_->read_at_once({1, range, name_of(key), ReadRequest{}});
   }
@@ -52,10 +55,20 @@ TEST_F(ReplicaReads, WhatIsNotDurableIsNotSeen) {
   EXPECT_TRUE(look("k"));
 }
 
+TEST_F(ReplicaReads, AHomeNeedNotWaitForItsOwnDiskToSeeWhatWasAccepted) {
+  EXPECT_EQ(accepted("k"), nullptr);
+  answer(accept("k", at(2), "old"));
+  const auto writing = accept("k", at(3), "new");
+  ASSERT_NE(accepted("k"), nullptr);
+  EXPECT_EQ(accepted("k")->value.view(), "new");
+  answer(writing);
+}
+
 TEST_F(ReplicaReads, AReplicaWithoutAVoteShowsNothing) {
   answer(accept("k", at(2)));
   replica_->forget(range, [] {});
   run();
+  EXPECT_EQ(accepted("k"), nullptr);
   EXPECT_FALSE(look("k"));
   EXPECT_FALSE(read_at_once("k"));
 }
@@ -64,6 +77,8 @@ TEST_F(ReplicaReads, AValueThatOnlyTheEngineHasIsNotSeen) {
   answer(accept("k", at(2), Bytes(500, 'L')));
   EXPECT_FALSE(look("k"));
   EXPECT_TRUE(look("k", false));
+  EXPECT_EQ(accepted("k"), nullptr);
+  EXPECT_NE(accepted("k", false), nullptr);
 }
 
 TEST_F(ReplicaReads, SayTheSameAsAnswersToMessages) {

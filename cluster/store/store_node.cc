@@ -168,7 +168,8 @@ void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {
   replica_.leaves().fetch(requests);
 }
 
-// A write needs no more than its range as yet: the replica comes later, and fetches for itself.
+// A blind write needs no more than its range as yet: the replica comes later, and fetches for
+// itself.
 void StoreNode::fetch(std::span<const OperationRequest> requests) const {
   std::array<RangeToken, fetched_together_max> ranges;
   std::array<ByteView, fetched_together_max> read;
@@ -179,11 +180,10 @@ void StoreNode::fetch(std::span<const OperationRequest> requests) const {
     ranges.at(i) = ring_.end_of(range);
     coordinator_.fetch_place(ranges[i]);
     replica_.ranges().fetch_place(ranges[i]);
-    if (requests[i].kind == OperationKind::get) {
-      read[reads++] = requests[i].key.packed;
-    } else {
-      coordinator_.fetch_turn(requests[i].key.packed);
-    }
+    const OperationKind kind = requests[i].kind;
+    const ByteView key = requests[i].key.packed;
+    if (kind == OperationKind::get || kind == OperationKind::cas) read[reads++] = key;
+    if (kind != OperationKind::get) coordinator_.fetch_turn(key);
   }
   for (std::size_t i = 0; i < requests.size(); ++i) fetch(ranges[i]);
   replica_.fetch({read.data(), reads});

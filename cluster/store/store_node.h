@@ -158,6 +158,9 @@ class StoreNode final : private CoordinatorEnvironment,
   std::optional<ReplicaReply> read_own(const ReplicaRequest& request) override {
     return replica_.read_at_once(request);
   }
+  const Record* own_record(RangeToken range, ByteView key, bool wants_value) const override {
+    return replica_.accepted(range, key, wants_value);
+  }
   bool reachable(NodeId node) const override;
   bool is_connected(NodeId node) const override;
   bool has_progressed(NodeId node, MonotonicTime since) const override {

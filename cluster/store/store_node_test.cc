@@ -188,6 +188,24 @@ TEST_F(ThreeNodes, DeleteAndCompareAndSwap) {
   EXPECT_EQ(value(2, "k"), "new");
 }
 
+TEST_F(ThreeNodes, AHomeSwapsWithoutAReadWhatItsReplicaHasAtHand) {
+  const NodeId home = replicas_of("k").nodes[0];
+  const Bytes large(ReplicaOptions().large_value_bytes, 'L');
+  EXPECT_EQ(put(home, "k", "1"), ErrorCode::ok);
+  const CoordinatorCounters& counters = node(home).coordinator().counters();
+  EXPECT_EQ(cas(home, "k", "1", large), ErrorCode::ok);
+  EXPECT_EQ(counters.read_rounds, 0u);
+  pass(seconds(1));
+
+  const OperationId version = {{1, 1}, ids_};
+  ASSERT_EQ(cas(home, "k", "", "2"), ErrorCode::precondition_failed) << "left out, not empty";
+  EXPECT_EQ(counters.read_rounds, 1u);
+  OperationRequest by_version = request(OperationKind::cas, "k", "2");
+  by_version.expected = {Expectation::Kind::version, {}, version};
+  EXPECT_TRUE(run(home, by_version).fast_path);
+  EXPECT_EQ(counters.read_rounds, 1u);
+}
+
 TEST_F(ThreeNodes, AnyNodeResolvesAnOperationById) {
   OperationRequest put = request(OperationKind::put, "k", "1");
   put.window.round_high = 20;

@@ -29,6 +29,8 @@ static constexpr BugEntry bugs[] = {
     {PlantedBug::blind_write_claims_base, "blind_write_claims_base", 8, "contention"},
     {PlantedBug::home_writes_side_by_side, "home_writes_side_by_side", 8, "contention"},
     {PlantedBug::home_fails_from_cache, "home_fails_from_cache", 8, "home"},
+    {PlantedBug::home_builds_on_any_record, "home_builds_on_any_record", 8, "home"},
+    {PlantedBug::own_replica_misses_nothing, "own_replica_misses_nothing", 8, "swamped"},
     {PlantedBug::in_doubt_by_last_attempt, "in_doubt_by_last_attempt", 11, "contention"},
     {PlantedBug::newer_means_died, "newer_means_died", 11, "contention"},
     {PlantedBug::own_record_is_enough, "own_record_is_enough", 11, "contention"},

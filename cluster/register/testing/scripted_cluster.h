@@ -240,6 +240,9 @@ class ScriptedCluster {
     void finish(OperationHandle handle, OperationResult&& result) override {
       EXPECT_TRUE(cluster_.results_.emplace(handle, std::move(result)).second);
     }
+    const Record* own_record(RangeToken, ByteView, bool) const override {
+      return &cluster_.replica(self_).key.accepted;
+    }
     bool has_progressed(NodeId node, MonotonicTime since) const override {
       return cluster_.progress_.contains(node) && cluster_.progress_.at(node) > since;
     }
