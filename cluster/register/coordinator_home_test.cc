@@ -319,6 +319,19 @@ TEST_F(CoordinatorHome, ACasDoesNotBuildOnAnOwnReplicaThatIsBehind) {
   EXPECT_TRUE(cluster_.latest(fresh, 1).is<AcceptRequest>()) << "it has caught up";
 }
 
+TEST_F(CoordinatorHome, AnOwnDiskThatIsOnlySlowCostsOtherKeysNoRead) {
+  write(1, "1");
+  const KeyState of_key = cluster_.replica(1).key;
+  const OperationHandle other =
+      cluster_.start(1, ScriptedCluster::on_key(ScriptedCluster::put(1, "0"), "other"));
+  cluster_.deliver(cluster_.latest(other, 1));
+  cluster_.exchange(other, {2, 3});
+  ASSERT_TRUE(cluster_.result(other).fast_path);
+  cluster_.replica(1).key = of_key;  // a script's replica has one state for all keys
+  const OperationHandle cas = cluster_.start(1, ScriptedCluster::cas(2, "1", "2"));
+  EXPECT_TRUE(cluster_.latest(cas, 1).is<AcceptRequest>());
+}
+
 TEST_F(CoordinatorHome, AnEarlierWriteThatEndsLaterHidesNoMissedOne) {
   write(1);
   const OperationHandle early =
