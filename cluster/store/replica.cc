@@ -96,7 +96,7 @@ void Replica::keep_waiting(Entry& entry, const ReplicaRequest& request, ReplyCal
   const std::size_t bytes = value_bytes_of(request);
   ++loading_;
   (is_large(bytes) ? large_bytes_ : loading_bytes_) += bytes;
-  entry.waiting.push_back({request, std::move(reply)});
+  lines_[entry.name()].push_back({request, std::move(reply)});
 }
 
 // Large values share the room with the rest, but leave it a quarter: whoever sends them must not
@@ -415,7 +415,7 @@ void Replica::evict() {
 
 // Large values are here in passing only.
 std::size_t Replica::size_of(const Entry& entry) const noexcept {
-  constexpr std::size_t overhead_bytes = 128;  // of the two containers
+  constexpr std::size_t overhead_bytes = 128;  // in the list and the table; the value's owners
   const std::size_t value = entry.state.accepted.value.size();
   return sizeof(Entry) + overhead_bytes + entry.key.packed.heap_bytes() +
          (is_large(value) ? 0 : value);
@@ -426,13 +426,10 @@ void Replica::check_invariants() const {
     GREY_CHECK(lost_ranges_.contains(range) == (state.memory != RangeMemory::whole));
   }
   std::size_t bytes = 0;
-  std::size_t loading = 0;
   const auto check = [&](const Entry& entry) {
     GREY_CHECK(entries_.find(entry.name()) == &entry);
     bytes += size_of(entry);
-    loading += entry.waiting.size();
     GREY_CHECK(entry.changed_in <= open_number_);
-    GREY_CHECK(entry.calls_open > 0 || entry.waiting.empty());
     if (entry.calls_open == 0 && entry.load_error == ErrorCode::ok) {
       Acceptor::check_invariants({}, entry.state);
     }
@@ -440,7 +437,12 @@ void Replica::check_invariants() const {
   std::ranges::for_each(young_, check);
   std::ranges::for_each(old_, check);
   GREY_CHECK(bytes == cached_bytes_);
-  GREY_CHECK(loading >= loading_);  // those being answered are still in their entry
+  std::size_t loading = 0;
+  for (const auto& [name, line] : lines_) {
+    GREY_CHECK(entries_.at(name).calls_open > 0);
+    loading += line.size();
+  }
+  GREY_CHECK(loading >= loading_);  // those being answered are still in their line
   GREY_CHECK(young_.size() + old_.size() == entries_.size());
   std::size_t old_bytes = 0;
   for (const Entry& entry : old_) {

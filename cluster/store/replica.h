@@ -9,6 +9,7 @@
 #include <deque>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -177,6 +178,8 @@ class Replica {
   std::size_t cached_bytes() const noexcept { return cached_bytes_; }
   /// Requests that wait for the engine.
   std::size_t waiting() const noexcept { return loading_ + gated_.size(); }
+  /// Replaces ReplicaOptions::waiting_max; who waits already is not turned away.
+  void limit_waiting(std::size_t requests) noexcept { options_.waiting_max = requests; }
   void check_invariants() const;
 
  private:
@@ -190,21 +193,22 @@ class Replica {
     // What every request looks at is together at the begin: each line of memory may be a cache
     // miss.
     KeyName key;
-    BatchNumber changed_in = 0;  // the last batch that carries a change of this key
+    BatchNumber changed_in = 0;            // the last batch that carries a change of this key
+    ErrorCode load_error = ErrorCode::ok;  // why there is no state: the key gets no vote
     /// Calls to the engine that the key's requests wait for: while it is loaded, and while a
     /// large value is written or read.
     std::uint8_t calls_open = 0;
-    ErrorCode load_error = ErrorCode::ok;  // why there is no state: the key gets no vote
-    bool promise_stored = false;           // a promise record of its own is in the engine
-    bool tombstone_stored = false;         // the engine has an entry that says that it is one
-    bool value_left_out = false;           // only the engine has it
-    bool is_old = false;                   // it is in old_
-    bool asked_for = false;                // since evict() last looked at it
+    bool promise_stored = false;    // a promise record of its own is in the engine
+    bool tombstone_stored = false;  // the engine has an entry that says that it is one
+    bool value_left_out = false;    // only the engine has it
+    bool is_old = false;            // it is in old_
+    bool asked_for = false;         // since evict() last looked at it
     KeyState state;
-    Digest digest;                 // of the accepted record
-    std::vector<Waiting> waiting;  // for the engine
+    Digest digest;  // of the accepted record
     std::list<Entry>::iterator place;
   };
+  // With its links in a list it fills five lines of memory. jemalloc's next size has six.
+  static_assert(sizeof(Entry) + 2 * sizeof(void*) <= 320);
 
   Entry* entry_at_hand(const RangeState& range, ByteView key, bool wants_value) const;
   Entry& entry_for(const ReplicaRequest& request);
@@ -275,7 +279,7 @@ class Replica {
   FatalCallback on_fatal_;
   bool failed_ = false;
   std::size_t uncommitted_bytes_ = 0;
-  std::size_t loading_ = 0;        // requests in Entry::waiting
+  std::size_t loading_ = 0;        // requests in lines_
   std::size_t loading_bytes_ = 0;  // values in them that are not large
   std::size_t large_bytes_ = 0;    // large values that wait or are being written
   std::uint64_t large_writes_begun_ = 0;
@@ -291,6 +295,8 @@ class Replica {
   // Where memory is short, who has not been asked for lately is here, without its value. To vote on
   // the next write takes the rest only.
   std::list<Entry> old_;
+  // Who waits for the engine, by Entry::name(). Apart from the entries, which outlive the wait.
+  std::map<ByteView, std::vector<Waiting>> lines_;
   std::vector<StoredKey> wanted_;  // to be loaded together
   std::size_t cached_bytes_ = 0;
   std::size_t old_bytes_ = 0;

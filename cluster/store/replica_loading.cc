@@ -82,7 +82,7 @@ void Replica::take_all_read(std::span<StoredKey> keys, ByteView read) {
 void Replica::load_alone(const KeyName& key) {
   auto stored = std::make_shared<StoredKey>(key);
   const bool is_value_wanted =
-      std::ranges::any_of(entries_.at(key.packed).waiting, wants_value, &Waiting::request);
+      std::ranges::any_of(lines_.at(key.packed), wants_value, &Waiting::request);
   engine_.run(
       [stored, is_value_wanted,
        large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
@@ -117,7 +117,7 @@ void Replica::on_loaded(ByteView packed) {
   Entry& entry = entries_.at(packed);
   if (entry.load_error == ErrorCode::storage_corrupt) {
     ++counters_.faulty_records;
-    const RangeToken range = entry.waiting.front().request.range;
+    const RangeToken range = lines_.at(packed).front().request.range;
     // A sum that still counts the record would hide it from repair.
     leaves_.doubt(range, entry.key.token);
     busy_.interrupt(range);  // no vote may come between the fault and its mending
@@ -140,22 +140,24 @@ void Replica::serve_waiting(ByteView packed) {
   // from inside an answer line up behind those that wait.
   entry.calls_open = 1;
   const std::weak_ptr<char> alive = alive_;
+  const auto place = lines_.try_emplace(entry.name()).first;
+  std::vector<Waiting>& line = place->second;
   std::size_t served = 0;
-  while (served < entry.waiting.size() && entry.calls_open == 1) {
-    if (needs_value(entry, entry.waiting[served].request)) {
+  while (served < line.size() && entry.calls_open == 1) {
+    if (needs_value(entry, line[served].request)) {
       load_value(entry);  // and then it is the first
       break;
     }
-    Waiting next = std::move(entry.waiting[served++]);
+    Waiting next = std::move(line[served++]);
     const std::size_t bytes = value_bytes_of(next.request);
     --loading_;
     (is_large(bytes) ? large_bytes_ : loading_bytes_) -= bytes;
     serve(entry, next.request, std::move(next.reply));
     if (alive.expired() || failed_) return;
   }
-  entry.waiting.erase(entry.waiting.begin(),
-                      entry.waiting.begin() + static_cast<std::ptrdiff_t>(served));
+  line.erase(line.begin(), line.begin() + static_cast<std::ptrdiff_t>(served));
   if (--entry.calls_open > 0) return;  // one of them waits for the engine, and the rest behind it
+  lines_.erase(place);
   leave_out_value(entry);
   if (std::exchange(entry.load_error, ErrorCode::ok) != ErrorCode::ok &&
       entry.changed_in <= durable_number_) {

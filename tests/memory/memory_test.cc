@@ -228,6 +228,28 @@ TEST_F(Memory, AThousandConnectionsThatIdleAreCheap) {
   }
 }
 
+// The state of a key used to keep the room of all requests that had waited for it to be loaded.
+TEST_F(Memory, BurstsOfGetsForKeysThatAreNotInMemoryLeaveNothingBehind) {
+  ASSERT_NO_FATAL_FAILURE(start(128 * mib));
+  ASSERT_NO_FATAL_FAILURE(expect_served("before/"));
+  constexpr std::uint64_t keys = memory_is_real ? 2500 : 100;
+  constexpr std::uint64_t burst = 130;
+  std::vector<std::unique_ptr<RawClient>> clients;
+  ASSERT_NE(clients.emplace_back(RawClient::connect(node(target).port, 1)), nullptr);
+  RawClient& client = *clients.front();
+  for (std::uint64_t key = 1; key <= keys; ++key) {
+    for (std::uint64_t i = 0; i < burst; ++i) ASSERT_TRUE(client.get(std::to_string(key), 1 << 10));
+    client.send();
+    while (client.answer_count() < key * burst) {
+      ASSERT_TRUE(client.is_connected());
+      unruly::pump(clients, true);
+    }
+  }
+  auto answers = client.answers();
+  EXPECT_GT(answers[ErrorCode::not_found], keys * burst / 2) << "refusals load nothing";
+  for (std::uint32_t id = 1; id <= 3; ++id) expect_within_budget(id);
+}
+
 TEST_F(Memory, AFrozenReplicaUnderFullWriteLoadCostsItsShare) {
   ASSERT_NO_FATAL_FAILURE(start(128 * mib));
   load::PutLoadOptions options = scene_->load_options("frozen/");
