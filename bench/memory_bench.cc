@@ -1,6 +1,7 @@
 // What a node's memory does under attack, and what an honest client notices: ten clients that never
 // read while 1 GiB of requests is offered, ten that send a message of 64 MiB at once, one frozen
-// replica under full write load. Real processes; a new cluster for each round; medians and range.
+// replica under full write load, many keys of 4 KiB. Real processes; a new cluster for each round;
+// medians and range.
 //
 // Exit status 0 only if no node's resident memory was ever beyond its budget + 64 MiB.
 #include <CLI/CLI.hpp>
@@ -228,6 +229,26 @@ Figures frozen_replica(const Shape& shape) {
   return figures;
 }
 
+/// Keys of nearly the greatest length that differ at their ends only: no index can shorten them.
+Figures long_keys(const Shape& shape) {
+  constexpr std::uint64_t keys = 64'000;
+  Lab lab(shape, 128 * mib, mib);
+  Figures figures{.budget_mib = 128};
+  figures.idle_p99_ms = lab.p99(seconds(shape.seconds_each), figures.failed);
+  const auto writer = lab.connect();
+  load::PutLoad load(*writer,
+                     {.prefix = std::string(4070, 'k'), .outstanding = 32, .clock = &lab.clock_});
+  load.start();
+  if (!load.wait_for_more(keys, seconds(600))) {
+    must(fail(ErrorCode::deadline_exceeded, "the long keys were not written in ten minutes"));
+  }
+  figures.attacked_p99_ms = lab.p99(seconds(shape.seconds_each), figures.failed);
+  load.stop();
+  figures.failed += static_cast<double>(load.failed());
+  figures.resident_mib = lab.resident_mib();
+  return figures;
+}
+
 struct Scenario {
   const char* name;
   const char* idle;  // what the first latency is of
@@ -249,6 +270,7 @@ int run(const Shape& shape, const std::string& only) {
   const Scenario scenarios[] = {
       {"never_read", "idle", never_read},
       {"huge_messages", "idle", huge_messages},
+      {"long_keys", "idle", long_keys},
       {"frozen_replica", "under full write load, all replicas up", frozen_replica}};
   nlohmann::json out;
   bool bounded = true;
@@ -284,7 +306,7 @@ int main(int argc, char** argv) {
   shape.nodes.add_to(app);
   app.add_option("--rounds", shape.rounds, "of each scenario")->capture_default_str();
   app.add_option("--seconds", shape.seconds_each, "of each measurement")->capture_default_str();
-  app.add_option("--only", only, "never_read, huge_messages or frozen_replica");
+  app.add_option("--only", only, "never_read, huge_messages, long_keys or frozen_replica");
   app.add_flag("--json", shape.json, "one JSON object");
   CLI11_PARSE(app, argc, argv);
   return grey::bench::run(shape, only);

@@ -53,6 +53,10 @@ void tune_memory(rocksdb::Options& to, const RocksDbOptions& from) {
   // two of them met in one, each read brought back half a megabyte.
   table.partition_filters = true;
   table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  // The lists of those parts never leave the cache. With the defaults a key of 4 KiB fills a part
+  // and is spelled out in full, so each list was as large as the whole index.
+  table.metadata_block_size = 8u << 10;
+  table.index_block_restart_interval = 8;
   table.block_size = 16u << 10;
   table.format_version = 5;
   // XXH3 takes twice as long in a build for any x86-64, such as Debian's.
