@@ -25,6 +25,7 @@ ordered_json json_of(const Contestant& contestant) {
   }
   out["rounds"] = ordered_json::array();
   for (const Sample& sample : contestant.rounds) out["rounds"].push_back(sample.measures);
+  for (const Sample& sample : contestant.repeated) out["repeated"].push_back(sample.measures);
   return out;
 }
 

@@ -61,6 +61,7 @@ struct Contestant {
   std::string id;    // "etcd"
   std::string name;  // "etcd 3.4, three nodes"
   std::vector<Sample> rounds = {};
+  std::vector<Sample> repeated = {};  // turns that were taken again: in no figure
 };
 
 enum class Bound { at_least, at_most };

@@ -119,6 +119,7 @@ class RowRun {
                               " % of it";
       tell(why);
       row_.problems.push_back(why);
+      row_.contestants[entrant].repeated.push_back(std::move(turns.back()));
       turns.pop_back();
       take_turn(entrant, 1);
     }

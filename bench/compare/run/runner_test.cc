@@ -144,6 +144,7 @@ TEST_F(CompareRunner, AHinderedTurnIsTakenAgainAndThatIsTold) {
   EXPECT_EQ(verdict(row, row.targets[0]), "met");
   const auto told = HasSubstr("b: round 1 is taken again");
   EXPECT_THAT(row.problems, ElementsAre(told, told));
+  EXPECT_EQ(row.contestants[1].repeated.size(), 2u);
 }
 
 TEST_F(CompareRunner, SystemsThatNeverRestWinNothing) {
