@@ -1,6 +1,7 @@
 // grey-mutants: how many seeds the simulator takes to notice each planted bug. (Without that, green
 // seeds would prove little.) Each bug is hunted in a process of its own, since some end in a broken
 // invariant, which aborts.
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -8,6 +9,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
@@ -63,13 +65,20 @@ RunOptions run_of(const BugEntry& entry, std::uint64_t seed) {
   std::_Exit(0);
 }
 
+std::string first_line_of(int file) {
+  char text[300] = {};
+  if (::pread(file, text, sizeof text - 1, 0) <= 0) return "without a word";
+  return {text, std::strcspn(text, "\n")};
+}
+
 Find look_for(const BugEntry& entry, std::uint64_t seeds) {
   int ends[2];
-  if (::pipe(ends) != 0) std::abort();
+  const int last_words = ::memfd_create("stderr", 0);
+  if (last_words < 0 || ::pipe(ends) != 0) std::abort();
   const pid_t child = ::fork();
   if (child == 0) {
     ::close(ends[0]);
-    if (std::freopen("/dev/null", "w", stderr) == nullptr) std::_Exit(1);
+    if (::dup2(last_words, STDERR_FILENO) < 0) std::_Exit(1);
     hunt(entry, seeds, ends[1]);
   }
   ::close(ends[1]);
@@ -83,7 +92,9 @@ Find look_for(const BugEntry& entry, std::uint64_t seeds) {
   ::close(ends[0]);
   int status = 0;
   ::waitpid(child, &status, 0);
-  if (WIFSIGNALED(status)) find.how = "an invariant broke";
+  // With the check's place: one of the simulator's own would pass for a find.
+  if (WIFSIGNALED(status)) find.how = "the run ended: " + first_line_of(last_words);
+  ::close(last_words);
   find.caught = !find.how.empty();
   return find;
 }
