@@ -57,31 +57,37 @@ void Profile::draw_options(Random& random) {
 }
 
 std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
+  const auto one_of = [&](std::initializer_list<std::string_view> others) {
+    auto other = draw(std::data(others)[random.below(others.size())], random);
+    other->kind = kind;
+    return other;
+  };
   if (kind == "busy") {
-    // One of the others, without a cache, and with few tombstones: those keep a range from it.
-    constexpr std::string_view others[] = {"hostile", "contention", "purge", "memory", "home"};
-    auto p = draw(others[random.below(std::size(others))], random);
-    p->kind = kind;
+    // Without a cache, and with few tombstones: those keep a range from it.
+    auto p = one_of({"hostile", "contention", "purge", "memory", "home"});
     p->is_soon_busy = true;
     p->cache_bytes_max = 600;
     p->remove_share *= 0.1 * random.unit();
     return p;
   }
-  if (kind == "cramped") {
-    // One of those that may have several keys: writes of one key never meet in the room.
-    constexpr std::string_view others[] = {"hostile", "wide", "home"};
-    auto p = draw(others[random.below(std::size(others))], random);
-    p->kind = kind;
-    p->is_cramped = true;
+  // These need several keys: the writes of one take turns.
+  const auto with = [](bool Profile::* scarcity, std::optional<Profile> p) {
+    (*p).*scarcity = true;
     ++p->keys;
     return p;
-  }
+  };
+  if (kind == "cramped") return with(&Profile::is_cramped, one_of({"hostile", "wide", "home"}));
   if (kind == "swamped") {
-    constexpr std::string_view others[] = {"home", "home", "hostile", "purge", "memory"};
-    auto p = draw(others[random.below(std::size(others))], random);
-    p->kind = kind;
-    p->is_swamped = true;
-    ++p->keys;
+    return with(&Profile::is_swamped, one_of({"home", "home", "hostile", "purge", "memory"}));
+  }
+  if (kind == "forgetful") {
+    // Other deadlines leave time to prepare, and then the replicas guard a key, not its mark.
+    auto p = with(&Profile::is_forgetful, one_of({"swamped", "swamped", "home", "contention"}));
+    const Duration round = 2 * p->messages.latency_max + p->sync_max;
+    p->operation_timeout = random.between(round / 2, 4 * round);
+    p->resolve_chance = random.unit();
+    p->guess_chance = random.unit();
+    if (random.chance(0.5)) p->home_affinity = 1;
     return p;
   }
   Profile p = base_profile(random);

@@ -43,6 +43,9 @@ struct Profile {
   double home_affinity = 0.5;
   /// How often a client settles an unknown outcome by RESOLVE at another node.
   double resolve_chance = 0.7;
+  /// How often the next CAS ignores what a get has seen. A fifth as often it expects what a write
+  /// of unknown outcome would have left.
+  double guess_chance = 0;
   Duration think_max{};
   Duration operation_timeout{};
   Duration step_timeout = std::chrono::milliseconds(200);  // the coordinators'
@@ -53,6 +56,8 @@ struct Profile {
   bool is_cramped = false;
   /// Replicas refuse when a few requests wait for their disks, those of their own node included.
   bool is_swamped = false;
+  /// A home has room for the marks of three keys at most, or for none.
+  bool is_forgetful = false;
 
   /// Time between two faults; zero: none.
   Duration fault_interval_max{};
@@ -94,8 +99,8 @@ struct Profile {
   /// "purge": one or two keys, removed, purged and written again all the time; "memory": nodes lose
   /// what is on their disks, again and again; "home": homes that lose their
   /// promises; "wide": five to nine nodes and every kind of fault; "busy": replicas accept without
-  /// reading; "cramped": writes wait for room; "swamped": replicas refuse. Empty for an unknown
-  /// kind.
+  /// reading; "cramped": writes wait for room; "swamped": replicas refuse; "forgetful": homes drop
+  /// their marks. Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

@@ -71,6 +71,10 @@ void SimulatedNode::boot() {
   options.coordinator.use_home = profile_.use_home;
   if (!profile_.is_patient) options.coordinator.patience_max = {};
   if (profile_.is_cramped) options.coordinator.small_values_bytes_max = 1;
+  if (profile_.is_forgetful) {
+    options.coordinator.marks_bytes_max = cluster::HomeKeys::mark_bytes << random_.below(3);
+    options.coordinator.repromise_interval = profile_.operation_timeout;
+  }
   options.coordinator.step_timeout = profile_.step_timeout;
   options.coordinator.bugs = bugs_;
   options.replica.epoch = ring_.topology().epoch;
@@ -82,7 +86,7 @@ void SimulatedNode::boot() {
   if (profile_.is_soon_busy) {
     options.replica.busy = {std::chrono::milliseconds(300), 1, std::chrono::milliseconds(500)};
   }
-  if (profile_.is_swamped) options.replica.waiting_max = 1u << random_.below(4);
+  if (profile_.is_swamped && !disk_mended_) options.replica.waiting_max = 1u << random_.below(4);
   options.replica.bugs = bugs_;
   options.replica.memory_lost = memory_lost_;
   // Soon, so that repair meets writes that are under way.
@@ -155,6 +159,7 @@ void SimulatedNode::end_soon() {
 
 void SimulatedNode::mend_disk() {
   disk_mended_ = true;
+  if (running()) node_->replica().limit_waiting(cluster::ReplicaOptions().waiting_max);
   storage::MemoryDiskOptions& disk = disk_.options();
   disk.read_io_error_chance = 0;
   disk.bit_rot_chance = 0;

@@ -56,7 +56,7 @@ class SimulatedNode final : private cluster::PeerSender,
   StoredDamage& damage() { return damage_; }
   /// Nothing is lost, or all of it has been brought back. Looks at the disk, if the node is down.
   bool has_whole_memory() const;
-  /// The disk makes no more errors.
+  /// The disk makes no more errors, and its replica is not swamped any more.
   void mend_disk();
 
   NodeId id() const noexcept { return id_; }

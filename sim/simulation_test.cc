@@ -54,6 +54,7 @@ std::vector<Block> blocks() {
     out.push_back({"busy", i, seeds_per_block / 2});
     out.push_back({"cramped", i, seeds_per_block / 5});
     out.push_back({"swamped", i, seeds_per_block / 5});
+    out.push_back({"forgetful", i, seeds_per_block / 5});
   }
   out.push_back({"calm", 0});
   return out;
@@ -82,6 +83,18 @@ TEST(Simulation, InMostCrampedRunsWritesWaitForRoom) {
     runs_with_waits += run->paced_writes > 0 ? 1 : 0;
   }
   EXPECT_GT(runs_with_waits, 10);
+}
+
+// Replicas used to go on refusing when all faults were said to be over: a repair gave up (28), and
+// the last look at the records got no answer (101).
+TEST(Simulation, ReplicasAreSwampedUntilTheFaultsEnd) {
+  for (const std::uint64_t seed : {28, 101}) {
+    const auto run =
+        run_simulation({.seed = seed, .profile = "forgetful", .trace = true, .bugs = {}});
+    ASSERT_TRUE(run.has_value());
+    EXPECT_EQ(run->violation, "");
+    EXPECT_TRUE(run->trace.contains("no vote (overloaded)"));
+  }
 }
 
 TEST(Simulation, EveryFaultFires) {

@@ -88,9 +88,12 @@ void Client::settle(std::size_t event, EventOutcome outcome, ValueNumber seen) {
   e.outcome = outcome;
   e.seen = seen;
   if (outcome != EventOutcome::unknown) e.returned = world_.now();
-  if (outcome == EventOutcome::applied) {
-    if (e.kind == EventKind::get) shared_.last_seen[e.key] = e.seen;
-    if (e.kind != EventKind::get) shared_.last_seen[e.key] = e.written;
+  const bool guesses = profile_.guess_chance > 0 && random_.chance(profile_.guess_chance);
+  if (e.kind == EventKind::get) {
+    if (outcome == EventOutcome::applied && !guesses) shared_.last_seen[e.key] = e.seen;
+  } else if (outcome == EventOutcome::applied ||
+             (outcome == EventOutcome::unknown && guesses && random_.chance(0.2))) {
+    shared_.last_seen[e.key] = e.written;
   }
   switch (outcome) {
     case EventOutcome::applied:

@@ -87,7 +87,8 @@ MemoryPlan divide(std::uint64_t budget, std::uint64_t peers, std::uint64_t value
 
   // The rest: caches, work and what connections keep.
   const std::uint64_t state = budget - 5 * tenth - engine;
-  plan.replica_cache_bytes = state / 2;
+  plan.marks_bytes = state / 50;
+  plan.replica_cache_bytes = state / 2 - plan.marks_bytes;
   pool(Pool::state) = state / 4;
   plan.connections_bytes = state / 4;
   plan.work_spare_bytes = pool(Pool::state) / 4;

@@ -59,6 +59,7 @@ struct MemoryPlan {
 
   // State.
   std::uint64_t replica_cache_bytes = 0;
+  std::uint64_t marks_bytes = 0;        // of keys that their home may not write in one round
   std::uint64_t connections_bytes = 0;  // that idle ones keep
 
   // Engine; the first three of the whole node.

@@ -49,8 +49,8 @@ TEST(MemoryPlan, EverythingTogetherFitsIntoTheBudget) {
     const std::uint64_t windows = pool(plan, Pool::ingress) * 3 / 2;
     const std::uint64_t links = peers * (plan.peer_queue_bytes + plan.peer_data_stream_bytes +
                                          plan.peer_stream_bytes + 3 * plan.peer_other_bytes);
-    const std::uint64_t state =
-        plan.replica_cache_bytes + plan.connections_bytes + pool(plan, Pool::state);
+    const std::uint64_t state = plan.replica_cache_bytes + plan.marks_bytes +
+                                plan.connections_bytes + pool(plan, Pool::state);
     const std::uint64_t engine = plan.block_cache_bytes + plan.memtable_bytes +
                                  plan.read_results_bytes + 2 * plan.uncommitted_bytes;
     ASSERT_LE(engine, pool(plan, Pool::engine));

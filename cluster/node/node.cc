@@ -51,6 +51,7 @@ StoreNodeOptions store_options(const NodeConfig& config, const MemoryPlan& plan,
   options.replica.process = {environment.incarnation, environment.process_nonce};
   options.replica.cache_bytes_max = plan.replica_cache_bytes;
   options.coordinator.reply_values_bytes_max = plan.reply_values_bytes;
+  options.coordinator.marks_bytes_max = plan.marks_bytes;
   options.coordinator.operations_max = plan.operations_max;
   options.coordinator.operation_bytes_max = plan.operation_bytes;
   options.coordinator.large_value_bytes_min = plan.large_value_bytes_min;

@@ -160,7 +160,7 @@ Step Coordinator::first_step_at_home(Operation& operation, const HomeRange& home
   const Record* const last = last_write(request, home);
   if (last != nullptr && last->expired(unix_time_ms())) return operation.begin_prepare();
   if (last != nullptr &&
-      (request.expected.matches(*last) || options_.bugs.has(PlantedBug::home_fails_from_cache))) {
+      (request.expected.matches(*last) || options_.bugs.has(PlantedBug::home_fails_unread))) {
     return operation.begin_home_accept(home.promise, last);
   }
   return operation.begin_home_read(home.promise);

@@ -112,7 +112,7 @@ struct CoordinatorOptions {
   std::uint64_t window_rounds_ahead_max = std::uint64_t{1} << 20;
   Duration slow_after = Duration::max();  // operations that tell their stages
   std::size_t queue_per_key_max = 4096;
-  std::size_t marks_max = 65536;
+  std::size_t marks_bytes_max = 8u << 20;  // HomeKeys; beyond it all promises are given up
   /// Values in replies that operations under way keep. An operation whose first value does not fit
   /// ends as overloaded, unless it has been proposed already; further copies are not refused.
   std::size_t reply_values_bytes_max = 256u << 20;

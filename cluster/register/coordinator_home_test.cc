@@ -422,7 +422,7 @@ TEST_F(CoordinatorHome, AForeignPromiseInAnyAnswerEndsIt) {
   EXPECT_GT(cluster_.replica(1).range.promised.round, 30U);
 }
 
-TEST_F(CoordinatorHome, WhatItRememberedUnderALostPromiseIsForgotten) {
+TEST_F(CoordinatorHome, AWriteUnderALostPromiseIsNotBuiltOn) {
   write(1, "1");
   for (const NodeId id : {1u, 2u, 3u}) cluster_.replica(id).range.promised = foreign(30);
   cluster_.run_to_end(cluster_.start(1, ScriptedCluster::get()), {1, 2, 3});
@@ -490,7 +490,7 @@ TEST_F(CoordinatorHome, AKeyThatAnotherCoordinatorBroughtToItsReplicaIsPreparedT
 TEST_F(CoordinatorHome, AFullTableOfMarksEndsThePromisesItBelongsTo) {
   ScriptedCluster cluster;
   CoordinatorOptions options;
-  options.marks_max = 2;
+  options.marks_bytes_max = 3 * HomeKeys::mark_bytes;  // two, with their names
   cluster.add_coordinator(1, options);
   const OperationHandle first = cluster.start(1, ScriptedCluster::put(1, "1"));
   cluster.exchange_range(1, {1, 2, 3});

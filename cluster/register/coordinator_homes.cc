@@ -172,15 +172,17 @@ void Coordinator::after_write(const Running& running, const OperationResult& res
 }
 
 // Marks may not be forgotten under the promises they belong to, so a full table ends those
-// promises.
+// promises. One that is still being acquired goes on: nothing has been written under it, and its
+// marks tell of prepared ballots only, as other nodes use them without the home's knowing.
 void Coordinator::renew_marks() {
-  if (home_keys_.mark_count() <= options_.marks_max) return;
+  if (home_keys_.size_bytes() <= options_.marks_bytes_max) return;
+  home_keys_.drop_marks();
+  if (options_.bugs.has(PlantedBug::promise_outlives_marks)) return;
   for (auto& [token, home] : ranges_) {
     if (home.state != HomeRange::State::held) continue;
     home.state = HomeRange::State::idle;
     home.promise = {};
   }
-  home_keys_.drop_marks();
 }
 
 bool Coordinator::is_home(RangeToken range) const {

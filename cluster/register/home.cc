@@ -3,7 +3,9 @@
 namespace grey::cluster {
 
 HomeKeys::Mark& HomeKeys::mark(ByteView key, const Ballot& promise) {
-  Mark& m = marks_[Bytes(key)];
+  const auto [place, is_new] = marks_.try_emplace(Bytes(key));
+  if (is_new) names_bytes_ += key.size();
+  Mark& m = place->second;
   if (m.promise != promise) m = Mark{promise, false, false};
   return m;
 }
@@ -28,7 +30,9 @@ void HomeKeys::lift_ban(ByteView key) {
   const auto found = marks_.find(Bytes(key));
   if (found == marks_.end()) return;
   found->second.no_fast_cas = false;
-  if (!found->second.raised) marks_.erase(found);
+  if (found->second.raised) return;
+  names_bytes_ -= key.size();
+  marks_.erase(found);
 }
 
 void HomeKeys::mark_raised(ByteView key, const Ballot& promise) {

@@ -49,6 +49,8 @@ struct HomeRange {
 /// makes the caller promise its ranges anew.
 class HomeKeys {
  public:
+  static constexpr std::size_t mark_bytes = 128;  // beside its key's name
+
   /// Rule 9: no one-round CAS on the key until a later write of this promise is chosen.
   void ban_fast_cas(ByteView key, const Ballot& promise);
   bool fast_cas_banned(ByteView key, const Ballot& promise) const;
@@ -58,9 +60,10 @@ class HomeKeys {
   void mark_raised(ByteView key, const Ballot& promise);
   bool raised(ByteView key, const Ballot& promise) const;
 
-  std::size_t mark_count() const noexcept { return marks_.size(); }
+  /// About what the marks take of memory.
+  std::size_t size_bytes() const noexcept { return marks_.size() * mark_bytes + names_bytes_; }
   /// Drops all marks; allowed only once no promise that they were made under is held.
-  void drop_marks() { marks_.clear(); }
+  void drop_marks() { *this = {}; }
 
  private:
   struct Mark {
@@ -72,6 +75,7 @@ class HomeKeys {
   const Mark* find_mark(ByteView key, const Ballot& promise) const;
 
   std::unordered_map<Bytes, Mark> marks_;
+  std::size_t names_bytes_ = 0;
 };
 
 }  // namespace grey::cluster

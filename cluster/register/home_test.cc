@@ -29,7 +29,7 @@ TEST(HomeKeys, ABanHoldsUntilALaterWriteIsChosenOrTheRangeIsPromisedAgain) {
   EXPECT_FALSE(keys.fast_cas_banned("k", later_promise));
   keys.lift_ban("k");
   EXPECT_FALSE(keys.fast_cas_banned("k", promise));
-  EXPECT_EQ(keys.mark_count(), 0U);
+  EXPECT_EQ(keys.size_bytes(), 0U);
 }
 
 TEST(HomeKeys, AWriteDoesNotTakeBackThatTheKeyWasRaised) {
@@ -42,13 +42,22 @@ TEST(HomeKeys, AWriteDoesNotTakeBackThatTheKeyWasRaised) {
   EXPECT_FALSE(keys.raised("k", later_promise));
 }
 
+TEST(HomeKeys, ALongNameCountsWithItsLength) {
+  HomeKeys keys;
+  keys.mark_raised(Bytes(4000, 'k'), promise);
+  keys.lift_ban(Bytes(4000, 'k'));
+  EXPECT_EQ(keys.size_bytes(), HomeKeys::mark_bytes + 4000);
+  keys.drop_marks();
+  EXPECT_EQ(keys.size_bytes(), 0U);
+}
+
 TEST(HomeKeys, AMarkOfALaterPromiseReplacesTheStaleOne) {
   HomeKeys keys;
   keys.mark_raised("k", promise);
   keys.ban_fast_cas("k", later_promise);
   EXPECT_TRUE(keys.fast_cas_banned("k", later_promise));
   EXPECT_FALSE(keys.raised("k", later_promise));
-  EXPECT_EQ(keys.mark_count(), 1U);
+  EXPECT_EQ(keys.size_bytes(), HomeKeys::mark_bytes + 1);
 }
 
 TEST(HomeKeys, WritesOfOtherKeysLeaveAMarkAlone) {

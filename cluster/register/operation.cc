@@ -42,7 +42,7 @@ Step Operation::begin_home_accept(const Ballot& home, const Record* last_write) 
     // Rule 9: only the home's own last chosen write of this promise may be built on unseen.
     GREY_CHECK(last_write != nullptr);
     const bool matches = request_.expected.matches(*last_write);
-    GREY_CHECK(matches || bugs_.has(PlantedBug::home_fails_from_cache));
+    GREY_CHECK(matches || bugs_.has(PlantedBug::home_fails_unread));
     if (!matches) return finish(ErrorCode::precondition_failed, *last_write);
     return accept(proposal_on(last_write->ballot, b), Purpose::proposal);
   }

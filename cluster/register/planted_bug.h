@@ -39,9 +39,10 @@ enum class PlantedBug : std::uint8_t {
   // 8 to 10: the home
   blind_write_claims_base,
   home_writes_side_by_side,
-  home_fails_from_cache,
+  home_fails_unread,
   home_builds_on_any_record,
   own_replica_misses_nothing,
+  promise_outlives_marks,
   // 11 and 12: doubt
   in_doubt_by_last_attempt,
   newer_means_died,
