@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -92,21 +93,32 @@ Pairs settings_of(const std::vector<Row>& rows) {
   return out;
 }
 
-std::vector<Row> run_rows(const Arguments& arguments, const RunOptions& options,
-                          const std::string& bench_folder) {
+bool save(const Report& report, const fs::path& output) {
+  return write(output / "compare.json", to_json(report)) &&
+         write(output / "compare.md", to_markdown(report)) &&
+         write(output / "compare.html", to_page(report));
+}
+
+/// A run takes a quarter of an hour: one that is cut off leaves the rows that it has.
+void save_unfinished(Report report, const fs::path& output) {
+  report.notes.push_back("Unfinished: the run has got no further than the row " +
+                         report.rows.back().id + ".");
+  save(report, output);
+}
+
+void run_rows(const Arguments& arguments, const RunOptions& options,
+              const std::string& bench_folder, const std::function<void(Row)>& take) {
   const auto wanted = [&](const std::string& id) {
     return arguments.only.empty() || std::ranges::count(arguments.only, id) > 0;
   };
-  std::vector<Row> rows;
   for (const RowPlan& plan : row_plans()) {
     const bool named = !arguments.only.empty();
     if (!wanted(plan.id) || (plan.is_long && !named && !arguments.with_long)) continue;
-    rows.push_back(run_row(plan, system_kinds(), options));
+    take(run_row(plan, system_kinds(), options));
   }
-  if (options.before) return rows;
-  if (wanted(control_row)) rows.push_back(run_lanes(bench_folder, options));
-  if (wanted(overload_row)) rows.push_back(run_overload(bench_folder, options));
-  return rows;
+  if (options.before) return;
+  if (wanted(control_row)) take(run_lanes(bench_folder, options));
+  if (wanted(overload_row)) take(run_overload(bench_folder, options));
 }
 
 Programs programs_in(const fs::path& build) {
@@ -156,21 +168,20 @@ int run(const Arguments& arguments) {
         "A duet: two builds shared one processor. Throughput and latency are not those of either.");
   }
   report.environment.emplace_back("keys", std::to_string(arguments.keys));
-  report.rows = run_rows(arguments, options, build / "bench");
+  run_rows(arguments, options, build / "bench", [&](Row row) {
+    report.rows.push_back(std::move(row));
+    report.settings = settings_of(report.rows);
+    save_unfinished(report, output);
+  });
   show_progress("looking how often the processors are not there");
   report.environment.emplace_back("taken by the host",
                                   in_words(watch_processors(std::chrono::seconds(3))));
-  report.settings = settings_of(report.rows);
   show_progress("");
   fs::remove_all(options.directory);
 
-  const std::string markdown = to_markdown(report);
-  std::fputs(markdown.c_str(), stdout);
+  std::fputs(to_markdown(report).c_str(), stdout);
   std::fflush(stdout);  // or what follows lands in the middle of it, where both go to one file
-  const bool written = write(output / "compare.json", to_json(report)) &&
-                       write(output / "compare.md", markdown) &&
-                       write(output / "compare.html", to_page(report));
-  if (!written) return 9;
+  if (!save(report, output)) return 9;
   std::fprintf(stderr, "%s/compare.html, .md, .json\n", output.c_str());
   bool all_met = true, all_measured = true;
   for (const Row& row : report.rows) {

@@ -167,6 +167,15 @@ TEST(Limits, AreToldBesideTheTargetsAndAreNone) {
   EXPECT_EQ(row["targets"].size(), 4u);
 }
 
+TEST(Ratios, LeaveOutRepeatedTurnsWhichAreKeptForPrograms) {
+  Row row = two_systems();
+  row.contestants[1].repeated.push_back({{{measure::per_second, 1}}});
+  EXPECT_EQ(found(row, row.targets[0]), (Spread{4, 3, 5, 3}));
+  auto json = nlohmann::json::parse(
+      to_json({.started = {}, .environment = {}, .settings = {}, .rows = {row}, .notes = {}}));
+  EXPECT_EQ(json["rows"][0]["systems"][1]["repeated"][0][measure::per_second], 1);
+}
+
 TEST(Ratios, LeaveOutRoundsThatOneMissed) {
   Row row = two_systems();
   row.contestants[1].rounds[0].measures.clear();
