@@ -44,6 +44,24 @@ TEST(SendBatch, KeepsOrderAcrossCopiedAndSharedPieces) {
   EXPECT_TRUE(batch.empty());
 }
 
+TEST(SharedBytes, KeepsLittleBesideAPartUnlessThatIsLarge) {
+  const auto is_shared = [](std::size_t part_bytes, std::size_t rest_bytes) {
+    const SharedBytes whole(Bytes(rest_bytes, 'r') + Bytes(part_bytes, 'p'));
+    const ByteView part = whole.view().substr(rest_bytes);
+    const SharedBytes kept = SharedBytes::keep(part, whole);
+    EXPECT_TRUE(kept.view() == part);
+    return kept.owner() == whole.owner();
+  };
+  constexpr std::size_t large = SharedBytes::large_bytes;
+  EXPECT_FALSE(is_shared(0, 1));
+  EXPECT_TRUE(is_shared(1600, 100));
+  EXPECT_FALSE(is_shared(1600, 101));
+  EXPECT_FALSE(is_shared(large - 1, large));
+  EXPECT_TRUE(is_shared(large, 2 * large));
+  EXPECT_FALSE(is_shared(large, 2 * large + 1));
+  EXPECT_EQ(SharedBytes::keep("of nothing", {}).view(), "of nothing");
+}
+
 TEST(SendBatch, SharesPartsAndLendsRoom) {
   SendBatch batch;
   std::memcpy(batch.extend(3), "abc", 3);

@@ -39,13 +39,15 @@ class SharedBytes {
     copy.owner_ = std::move(owner);
     return copy;
   }
+  /// Copying so much holds an event loop up for milliseconds.
+  static constexpr std::size_t large_bytes = 4u << 20;
   /// Keeps `part`, a view into `whole` unless that is empty, beyond the life of what it views:
-  /// without a copy if it is most of `whole`, whose bytes then live as long as the part does.
+  /// without a copy if it is nearly all of `whole`, whose bytes then live as long as the part does.
+  /// So it takes a sixteenth more than its size() at most. But a large part may take three times
+  /// its size, and is not for caches.
   static SharedBytes keep(ByteView part, const SharedBytes& whole) {
-    constexpr std::size_t memory_factor_max = 3;
-    if (part.empty() || part.size() < whole.size() / memory_factor_max || whole.empty()) {
-      return copy_of(part);
-    }
+    const std::size_t rest_max = part.size() < large_bytes ? part.size() / 16 : 2 * part.size();
+    if (whole.empty() || whole.size() > part.size() + rest_max) return copy_of(part);
     SharedBytes kept = whole;
     kept.view_ = part;
     return kept;

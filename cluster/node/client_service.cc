@@ -38,14 +38,14 @@ void take_terms(const protocol::WriteTerms& terms, OperationRequest& out) noexce
   out.ttl_ms = terms.ttl_ms;
 }
 
-Expectation expectation_of(const protocol::CasRequest& cas) {
+Expectation expectation_of(const protocol::CasRequest& cas, const SharedBytes& chunked) {
   Expectation expected;
   switch (cas.expect) {
     case protocol::CasRequest::Expect::absent:
       break;
     case protocol::CasRequest::Expect::value:
       expected.kind = Expectation::Kind::value;
-      expected.value = SharedBytes::copy_of(cas.expected_value);
+      expected.value = SharedBytes::keep(cas.expected_value, chunked);
       break;
     case protocol::CasRequest::Expect::version:
       expected.kind = Expectation::Kind::version;
@@ -92,7 +92,7 @@ ErrorCode decode_operation(const rpc::IncomingRequest& request, const protocol::
     out.kind = OperationKind::cas;
     out.id = cas.operation;
     out.window = from_wire(cas.window);
-    out.expected = expectation_of(cas);
+    out.expected = expectation_of(cas, request.chunked);
     out.cas_removes = cas.removes;
     if (!cas.removes) out.value = SharedBytes::keep(cas.value, request.chunked);
     take_terms(cas.terms, out);

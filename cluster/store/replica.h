@@ -47,7 +47,7 @@ struct ReplicaOptions {
   /// A value from this size on goes to the engine on a way of its own (Engine::put_large), and is
   /// not kept in memory once it is there. Half of what is committed at once: a commit with more
   /// would hold up the others.
-  std::size_t large_value_bytes = 4u << 20;
+  std::size_t large_value_bytes = SharedBytes::large_bytes;
   /// Requests that wait for the engine, to load their key or to make a change durable; more are
   /// answered overloaded. A disk that stands still would collect them without end.
   std::size_t waiting_max = 16'384;

@@ -41,5 +41,23 @@ TEST_P(ReplicaFootprint, LoadedKeysTakeWhatIsCounted) {
 
 INSTANTIATE_TEST_SUITE_P(Waiting, ReplicaFootprint, ::testing::Values(1, 8));
 
+// A swap's message has the expected value, too.
+TEST_F(ReplicaTest, ValuesOutOfLargerMessagesTakeWhatIsCounted) {
+  constexpr std::size_t value_bytes = 100'000;
+  boot();
+  for (int key = 0; key < 100; ++key) {
+    const SharedBytes message(Bytes(2 * value_bytes, 'v'));
+    Record record = value_at(at(1), Bytes(value_bytes, 'v'));
+    record.value = SharedBytes::keep(message.view().substr(value_bytes), message);
+    replica_->handle({1, range, name_of(std::to_string(key)), AcceptRequest{record}},
+                     [](const ReplicaReply& reply) { EXPECT_EQ(reply.error, ErrorCode::ok); });
+    run();
+  }
+  const auto counted = static_cast<double>(replica_->cached_bytes());
+  const std::int64_t before = heap_held_bytes();
+  replica_.reset();
+  EXPECT_NEAR(static_cast<double>(before - heap_held_bytes()), counted, counted / 10);
+}
+
 }  // namespace
 }  // namespace grey::cluster::testing
