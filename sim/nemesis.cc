@@ -129,7 +129,7 @@ void Nemesis::stop_and_heal() {
   active_ = false;
   world_.heal();
   for (const auto& node : nodes_) {
-    node->mend_disk();
+    node->end_faults();
     node->crash_at_sync_point(0, nullptr);
     if (node->running()) {
       node->resume();

@@ -86,7 +86,7 @@ void SimulatedNode::boot() {
   if (profile_.is_soon_busy) {
     options.replica.busy = {std::chrono::milliseconds(300), 1, std::chrono::milliseconds(500)};
   }
-  if (profile_.is_swamped && !disk_mended_) options.replica.waiting_max = 1u << random_.below(4);
+  if (profile_.is_swamped && !faults_ended_) options.replica.waiting_max = 1u << random_.below(4);
   options.replica.bugs = bugs_;
   options.replica.memory_lost = memory_lost_;
   // Soon, so that repair meets writes that are under way.
@@ -117,7 +117,7 @@ void SimulatedNode::boot() {
       return end_soon();
     }
     ready_ = true;
-    if (!disk_mended_) disk_.options().bit_rot_chance = profile_.disk_error_chance;
+    if (!faults_ended_) disk_.options().bit_rot_chance = profile_.disk_error_chance;
     memory_lost_ = false;
     recoveries_->start();
     // Not in every life: what nobody looks for has to be met by requests.
@@ -157,8 +157,8 @@ void SimulatedNode::end_soon() {
   });
 }
 
-void SimulatedNode::mend_disk() {
-  disk_mended_ = true;
+void SimulatedNode::end_faults() {
+  faults_ended_ = true;
   if (running()) node_->replica().limit_waiting(cluster::ReplicaOptions().waiting_max);
   storage::MemoryDiskOptions& disk = disk_.options();
   disk.read_io_error_chance = 0;

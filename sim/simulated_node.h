@@ -57,7 +57,7 @@ class SimulatedNode final : private cluster::PeerSender,
   /// Nothing is lost, or all of it has been brought back. Looks at the disk, if the node is down.
   bool has_whole_memory() const;
   /// The disk makes no more errors, and its replica is not swamped any more.
-  void mend_disk();
+  void end_faults();
 
   NodeId id() const noexcept { return id_; }
   bool running() const noexcept { return node_ != nullptr; }
@@ -120,7 +120,7 @@ class SimulatedNode final : private cluster::PeerSender,
   std::unique_ptr<cluster::RecordScrubber> scrubber_;
   std::optional<storage::VersionedMap> old_disk_;
   bool memory_lost_ = false;  // and the node has not been told yet
-  bool disk_mended_ = false;
+  bool faults_ended_ = false;
   cluster::RecoveryCounters recovered_;  // of earlier lives
   std::uint64_t earlier_paced_writes_ = 0;
   bool ready_ = false;
