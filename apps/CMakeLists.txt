@@ -1,3 +1,4 @@
+add_subdirectory(flags)
 add_subdirectory(secrets)
 add_subdirectory(progress_line)
 add_subdirectory(html)

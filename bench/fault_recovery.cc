@@ -5,7 +5,6 @@
 //
 // Exit status 0 only if nothing failed, nothing is unknown or lost, and the median time to half of
 // the throughput is at most two seconds for both faults.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -13,6 +12,7 @@
 #include <string>
 #include <thread>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include <grey/sync_client.h>
 
@@ -166,14 +166,13 @@ int run(const Shape& shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"fault_recovery_bench: what clients notice when one node of three fails"};
+  grey::Flags flags("fault_recovery_bench: what clients notice when one node of three fails");
   grey::bench::Shape shape;
-  shape.nodes.add_to(app);
-  app.add_option("--outstanding", shape.outstanding, "puts under way")->capture_default_str();
-  app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
-  app.add_option("--rounds", shape.rounds, "of each fault")->capture_default_str();
-  app.add_option("--fault-seconds", shape.fault_s, "how long a node is away")
-      ->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  shape.nodes.add_to(flags);
+  flags.add("--outstanding", &shape.outstanding, "puts under way", {.is_positive = true});
+  flags.add("--bytes", &shape.value_bytes, "of each value");
+  flags.add("--rounds", &shape.rounds, "of each fault", {.is_positive = true});
+  flags.add("--fault-seconds", &shape.fault_s, "how long a node is away");
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

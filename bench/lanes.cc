@@ -4,7 +4,6 @@
 //
 // Each end has a processor of its own, as two nodes have. Left alone the scheduler at times keeps
 // both on one, and what is measured then is the length of its slices.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -13,6 +12,7 @@
 #include <string>
 #include <thread>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include "base/check.h"
 #include "bench/processors.h"
@@ -245,14 +245,13 @@ int run(const Shape& shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"lanes_bench: control requests beside a full bulk lane"};
+  grey::Flags flags("lanes_bench: control requests beside a full bulk lane");
   grey::bench::Shape shape;
-  app.add_option("--bulk-bytes", shape.bulk_bytes, "of each bulk request and its answer")
-      ->capture_default_str();
-  app.add_option("--outstanding", shape.bulk_outstanding, "bulk requests")->capture_default_str();
-  app.add_option("--seconds", shape.phase_s, "of each phase")->capture_default_str();
-  app.add_option("--rounds", shape.rounds, "of all three phases")->capture_default_str();
-  app.add_flag("--json", shape.json, "print one JSON object");
-  CLI11_PARSE(app, argc, argv);
+  flags.add("--bulk-bytes", &shape.bulk_bytes, "of each bulk request and its answer");
+  flags.add("--outstanding", &shape.bulk_outstanding, "bulk requests", {.is_positive = true});
+  flags.add("--seconds", &shape.phase_s, "of each phase");
+  flags.add("--rounds", &shape.rounds, "of all three phases", {.is_positive = true});
+  flags.add("--json", &shape.json, "print one JSON object");
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

@@ -1,13 +1,13 @@
 // A listing of many keys while others write: three real nodes, real disks, a new cluster. Keys that
 // exist from before to after are listed exactly once, and nothing that was never written is; else
 // the exit status is 10. Prints how long each listing took, and what was written meanwhile.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <string>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include <grey/sync_client.h>
 
@@ -101,15 +101,13 @@ int run(const Shape& shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"list_under_writes_bench: listings of many keys while others write"};
+  grey::Flags flags("list_under_writes_bench: listings of many keys while others write");
   grey::bench::Shape shape;
-  shape.nodes.add_to(app);
-  app.add_option("--keys", shape.keys, "that exist throughout")->capture_default_str();
-  app.add_option("--page", shape.page_keys, "keys of a page")->capture_default_str();
-  app.add_flag("--values", shape.values, "list the values, too");
-  app.add_option("--rounds", shape.rounds, "listings under writes")
-      ->check(CLI::PositiveNumber)
-      ->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  shape.nodes.add_to(flags);
+  flags.add("--keys", &shape.keys, "that exist throughout");
+  flags.add("--page", &shape.page_keys, "keys of a page", {.is_positive = true});
+  flags.add("--values", &shape.values, "list the values, too");
+  flags.add("--rounds", &shape.rounds, "listings under writes", {.is_positive = true});
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

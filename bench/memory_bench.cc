@@ -4,7 +4,6 @@
 // medians and range.
 //
 // Exit status 0 only if no node's resident memory was ever beyond its budget + 64 MiB.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -14,6 +13,7 @@
 #include <string>
 #include <thread>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include <grey/sync_client.h>
 #include <nlohmann/json.hpp>
@@ -300,14 +300,15 @@ int run(const Shape& shape, const std::string& only) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"memory_bench: a node's memory, and an honest client's latency, under attack"};
+  grey::Flags flags("memory_bench: a node's memory, and an honest client's latency, under attack");
   grey::bench::Shape shape;
   std::string only;
-  shape.nodes.add_to(app);
-  app.add_option("--rounds", shape.rounds, "of each scenario")->capture_default_str();
-  app.add_option("--seconds", shape.seconds_each, "of each measurement")->capture_default_str();
-  app.add_option("--only", only, "never_read, huge_messages, long_keys or frozen_replica");
-  app.add_flag("--json", shape.json, "one JSON object");
-  CLI11_PARSE(app, argc, argv);
+  shape.nodes.add_to(flags);
+  flags.add("--rounds", &shape.rounds, "of each scenario", {.is_positive = true});
+  flags.add("--seconds", &shape.seconds_each, "of each measurement");
+  flags.add("--only", &only, "this scenario",
+            {.choices = {"never_read", "huge_messages", "long_keys", "frozen_replica"}});
+  flags.add("--json", &shape.json, "one JSON object");
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape, only);
 }

@@ -5,7 +5,6 @@
 #include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 
-#include <CLI/CLI.hpp>
 #include <array>
 #include <atomic>
 #include <cstdio>
@@ -13,6 +12,7 @@
 #include <deque>
 #include <thread>
 #include <utility>
+#include "apps/flags/flags.h"
 
 #include "apps/load/core/workload.h"
 #include "base/endian.h"
@@ -216,18 +216,15 @@ int run(Shape shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"merges_bench: what flushes and merges write for a put, on a model to scale"};
-  app.option_defaults()->always_capture_default();
+  grey::Flags flags("merges_bench: what flushes and merges write for a put, on a model to scale");
   grey::bench::Shape shape;
-  app.add_option("--keys", shape.keys, "of the replica that is modelled")
-      ->check(CLI::Range(100'000, 2'000'000'000));
-  app.add_option("--scale", shape.scale, "the model is so many times smaller")
-      ->check(CLI::Range(1, 128));
-  app.add_option("--value-bytes", shape.value_bytes, "larger ones stay in the journal")
-      ->check(CLI::Range(0, 4000));
-  app.add_option(
-      "--against", shape.against,
-      "takes turns with a model that has these options of RocksDB: 'NAME=VALUE;NAME=VALUE'");
-  CLI11_PARSE(app, argc, argv);
+  flags.add("--keys", &shape.keys, "of the replica that is modelled",
+            {.range = {{100'000, 2'000'000'000}}});
+  flags.add("--scale", &shape.scale, "the model is so many times smaller", {.range = {{1, 128}}});
+  flags.add("--value-bytes", &shape.value_bytes, "larger ones stay in the journal",
+            {.range = {{0, 4000}}});
+  flags.add("--against", &shape.against,
+            "takes turns with a model that has these options of RocksDB: 'NAME=VALUE;NAME=VALUE'");
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

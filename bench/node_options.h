@@ -1,8 +1,8 @@
 // The command line of every benchmark that starts real nodes.
 #pragma once
-#include <CLI/CLI.hpp>
 #include <filesystem>
 #include <string>
+#include "apps/flags/flags.h"
 
 namespace grey::bench {
 
@@ -12,12 +12,11 @@ struct NodeOptions {
                       "apps/greyd/greyd";
   std::string transport = "auto";
 
-  /// This stays where it is until `app` has parsed.
-  void add_to(CLI::App& app) {
-    app.add_option("--greyd", greyd, "the node program")->capture_default_str();
-    app.add_option("--transport", transport, "auto, io_uring or asio")
-        ->envname("GREY_TRANSPORT")
-        ->capture_default_str();
+  /// This stays where it is until `flags` has parsed.
+  void add_to(Flags& flags) {
+    flags.add("--greyd", &greyd, "the node program");
+    flags.add("--transport", &transport, "auto, io_uring or asio",
+              {.environment = "GREY_TRANSPORT"});
   }
 };
 

@@ -12,7 +12,6 @@
 // Exit status 0 only if, in the median, four fifths of the peak are left, the nodes are well within
 // five seconds of the load's end, and every put was answered, refused as overloaded, or ran into
 // its deadline.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <cmath>
@@ -22,6 +21,7 @@
 #include <string>
 #include <thread>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include "apps/dev_cluster/dev_cluster.h"
 #include "base/check.h"
@@ -202,17 +202,16 @@ int run(const Shape& shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"overload_bench: three times the load that three nodes can take"};
+  grey::Flags flags("overload_bench: three times the load that three nodes can take");
   grey::bench::Shape shape;
-  shape.nodes.add_to(app);
-  app.add_option("--node-config", shape.config, "YAML appended to the nodes' configuration");
-  app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
-  app.add_option("--keys", shape.keys,
-                 "that the puts go round in; 0: each has a new one, and compactions come and go")
-      ->capture_default_str();
-  app.add_option("--rounds", shape.rounds, "of overload")->capture_default_str();
-  app.add_option("--seconds", shape.phase_s, "of each round")->capture_default_str();
-  app.add_flag("--json", shape.json, "print one JSON object");
-  CLI11_PARSE(app, argc, argv);
+  shape.nodes.add_to(flags);
+  flags.add("--node-config", &shape.config, "YAML appended to the nodes' configuration");
+  flags.add("--bytes", &shape.value_bytes, "of each value");
+  flags.add("--keys", &shape.keys,
+            "that the puts go round in; 0: each has a new one, and compactions come and go");
+  flags.add("--rounds", &shape.rounds, "of overload", {.is_positive = true});
+  flags.add("--seconds", &shape.phase_s, "of each round");
+  flags.add("--json", &shape.json, "print one JSON object");
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

@@ -6,7 +6,6 @@
 //
 // Prints a line now and then. Exit status 0 only if no operation failed and the directories are at
 // most 20 % larger than what is alive when all is quiet at the end.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
@@ -16,6 +15,7 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include "apps/flags/flags.h"
 
 #include <grey/sync_client.h>
 
@@ -220,21 +220,17 @@ int run(const Shape& shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"purge_bench: what removed keys cost a disk"};
+  grey::Flags flags("purge_bench: what removed keys cost a disk");
   grey::bench::Shape shape;
-  shape.nodes.add_to(app);
-  app.add_option("--minutes", shape.minutes, "of removing and writing")
-      ->envname("GREY_PURGE_MINUTES")
-      ->capture_default_str();
-  app.add_option("--keys", shape.keys)->check(CLI::PositiveNumber)->capture_default_str();
-  app.add_option("--value-bytes", shape.value_bytes)->capture_default_str();
-  app.add_option("--outstanding", shape.outstanding, "operations at once")->capture_default_str();
-  app.add_option("--tombstone-age", shape.tombstone_age_s, "purge.tombstone_age, in seconds")
-      ->capture_default_str();
-  app.add_flag("--new-names", shape.new_names, "keys come back under other names");
-  app.add_option("--report", shape.report_s, "seconds between two lines")
-      ->check(CLI::PositiveNumber)
-      ->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  shape.nodes.add_to(flags);
+  flags.add("--minutes", &shape.minutes, "of removing and writing",
+            {.environment = "GREY_PURGE_MINUTES"});
+  flags.add("--keys", &shape.keys, "how many at a time", {.is_positive = true});
+  flags.add("--value-bytes", &shape.value_bytes, "of each value");
+  flags.add("--outstanding", &shape.outstanding, "operations at once", {.is_positive = true});
+  flags.add("--tombstone-age", &shape.tombstone_age_s, "purge.tombstone_age, in seconds");
+  flags.add("--new-names", &shape.new_names, "keys come back under other names");
+  flags.add("--report", &shape.report_s, "seconds between two lines", {.is_positive = true});
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

@@ -5,13 +5,13 @@
 // Exit status 0 only if, in the median of the rounds, the idle rate is at least 60 % of the
 // import's, the rate under load at least 10 MB/s, and the clients' p99 meanwhile at most twice what
 // it was before; and if no operation has failed.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <string>
 #include <thread>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include <grey/sync_client.h>
 
@@ -217,15 +217,14 @@ int run(const Shape& shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"rebuild_bench: how fast a lost disk is replaced"};
+  grey::Flags flags("rebuild_bench: how fast a lost disk is replaced");
   grey::bench::Shape shape;
-  shape.nodes.add_to(app);
-  app.add_option("--keys", shape.keys, "how many values")->capture_default_str();
-  app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
-  app.add_option("--rate", shape.rate, "operations a second under load")->capture_default_str();
-  app.add_option("--seconds", shape.seconds, "of load, before and during a rebuild")
-      ->capture_default_str();
-  app.add_option("--rounds", shape.rounds, "with the same data")->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  shape.nodes.add_to(flags);
+  flags.add("--keys", &shape.keys, "how many values");
+  flags.add("--bytes", &shape.value_bytes, "of each value");
+  flags.add("--rate", &shape.rate, "operations a second under load");
+  flags.add("--seconds", &shape.seconds, "of load, before and during a rebuild");
+  flags.add("--rounds", &shape.rounds, "with the same data", {.is_positive = true});
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

@@ -7,7 +7,6 @@
 // changed records + 1 KiB for each leaf that differed + 256 KiB, for each peer compared.
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -15,6 +14,7 @@
 #include <string>
 #include <thread>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include <grey/sync_client.h>
 
@@ -245,16 +245,13 @@ int run(const Shape& shape) {
 }  // namespace grey::bench
 
 int main(int argc, char** argv) {
-  CLI::App app{"repair_bench: a node that was away is brought up to date"};
+  grey::Flags flags("repair_bench: a node that was away is brought up to date");
   grey::bench::Shape shape;
-  shape.nodes.add_to(app);
-  app.add_option("--keys", shape.keys, "how many there are")
-      ->check(CLI::PositiveNumber)
-      ->capture_default_str();
-  app.add_option("--changed", shape.changed, "written while the node is away")
-      ->capture_default_str();
-  app.add_option("--bytes", shape.value_bytes, "of each value")->capture_default_str();
-  app.add_option("--rounds", shape.rounds, "with the same data")->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  shape.nodes.add_to(flags);
+  flags.add("--keys", &shape.keys, "how many there are", {.is_positive = true});
+  flags.add("--changed", &shape.changed, "written while the node is away");
+  flags.add("--bytes", &shape.value_bytes, "of each value");
+  flags.add("--rounds", &shape.rounds, "with the same data", {.is_positive = true});
+  if (const auto status = flags.parse(argc, argv)) return *status;
   return grey::bench::run(shape);
 }

@@ -2,13 +2,13 @@
 // library, one node killed on the way and restarted later, everything read back and compared.
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <string>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include <grey/sync_client.h>
 #include <nlohmann/json.hpp>
@@ -186,23 +186,21 @@ int run(const std::string& source, dev::DevClusterOptions options, std::size_t c
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app{"grey-demo: a cluster, a directory tree, a killed node, and nothing lost"};
-  app.footer(footer);
+  grey::Flags flags("grey-demo: a cluster, a directory tree, a killed node, and nothing lost",
+                    footer);
   std::string source = "/usr/include";
   std::string directory;
   std::size_t concurrency = 32;
   dev::DevClusterOptions options;
   options.greyd = beside("greyd");
   options.extra_config = "limits: {value_bytes: 16777216}\n";
-  app.add_option("source", source, "the directory to import")->capture_default_str();
-  app.add_option("--data-dir", directory,
-                 "keep the cluster's data here (default: a temporary one)");
-  app.add_option("--greyd", options.greyd, "the node program")->capture_default_str();
-  app.add_option("--transport", options.transport, "auto, io_uring or asio")
-      ->envname("GREY_TRANSPORT")
-      ->capture_default_str();
-  app.add_option("--concurrency", concurrency, "operations under way")->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  flags.add("source", &source, "the directory to import");
+  flags.add("--data-dir", &directory, "keep the cluster's data here (default: a temporary one)");
+  flags.add("--greyd", &options.greyd, "the node program");
+  flags.add("--transport", &options.transport, "auto, io_uring or asio",
+            {.environment = "GREY_TRANSPORT"});
+  flags.add("--concurrency", &concurrency, "operations under way", {.is_positive = true});
+  if (const auto status = flags.parse(argc, argv)) return *status;
 
   const bool temporary = directory.empty();
   if (temporary) {

@@ -8,9 +8,9 @@ file(GLOB mutant_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc
   ${CMAKE_SOURCE_DIR}/cluster/node/range_purges.cc)
 list(FILTER mutant_sources EXCLUDE REGEX "_test\\.cc$")
 grey_program(grey-mutants SOURCES ${mutant_sources}
-  DEPS base protocol transport transport_sim storage storage_memory cluster_ring lincheck
+  DEPS flags base protocol transport transport_sim storage storage_memory cluster_ring lincheck
   COMPILED_IN sim cluster_register
-  LIBS CLI11::CLI11 nlohmann_json::nlohmann_json fast_allocator)
+  LIBS nlohmann_json::nlohmann_json fast_allocator)
 target_compile_definitions(grey-mutants PRIVATE GREY_PLANTED_BUGS)
 foreach(bug read_without_identity_round accept_ignores_promise promise_not_persisted
             in_doubt_by_last_attempt local_clock_hides_value repair_learns_unchosen

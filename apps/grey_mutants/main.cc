@@ -5,7 +5,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -13,6 +12,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include "sim/linearizability.h"
 #include "sim/mutant/bugs.h"
@@ -112,21 +112,16 @@ void tell_story(const BugEntry& entry, std::uint64_t seed) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app{"grey-mutants: seeds until each planted bug is noticed"};
-  app.footer(footer);
+  grey::Flags flags("grey-mutants: seeds until each planted bug is noticed", footer);
   std::uint64_t seeds = 5000;
   std::vector<std::string> wanted;
   bool json = false;
   bool story = false;
-  app.add_option("--seeds", seeds, "for each, at most")->capture_default_str();
-  app.add_option("--bug", wanted, "only these; default: all");
-  app.add_flag("--json", json, "one JSON object");
-  app.add_flag("--story", story, "also the smallest run that shows each, message by message");
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : 1;
-  }
+  flags.add("--seeds", &seeds, "for each, at most", {.is_positive = true});
+  flags.add("--bug", &wanted, "only these; default: all");
+  flags.add("--json", &json, "one JSON object");
+  flags.add("--story", &story, "also the smallest run that shows each, message by message");
+  if (const auto status = flags.parse(argc, argv)) return *status;
   for (const std::string& name : wanted) {
     if (std::ranges::find(planted_bugs(), name, &BugEntry::name) != planted_bugs().end()) continue;
     std::fprintf(stderr, "grey-mutants: there is no bug '%s'\n", name.c_str());

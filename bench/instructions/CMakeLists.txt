@@ -1,3 +1,3 @@
 grey_program(hot_paths SOURCES hot_paths.cc
-  DEPS base breaker protocol rpc transport transport_sim cluster_node cluster_node_testing cluster_ring
-  LIBS CLI11::CLI11 GTest::gtest)
+  DEPS flags base breaker protocol rpc transport transport_sim cluster_node cluster_node_testing cluster_ring
+  LIBS GTest::gtest)

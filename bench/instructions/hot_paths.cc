@@ -5,9 +5,9 @@
 //   put, get    three nodes
 //   get-single  one node, whose replica is the only one
 //   echo        no store: calls that are answered with what they bring
-#include <CLI/CLI.hpp>
 #include <string>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include "base/check.h"
 #include "bench/instructions/echo_path.h"
@@ -64,21 +64,18 @@ class StorePath {
 };
 
 int run(int argc, char** argv) {
-  CLI::App app("hot_paths: one kind of operation again and again, for counting instructions");
+  grey::Flags flags("hot_paths: one kind of operation again and again, for counting instructions");
   std::string operation;
   std::size_t keys = keys_usually;
   std::size_t under_way = under_way_usually;
   int rounds = 1;
-  app.add_option("operation", operation, "what to do")
-      ->required()
-      ->check(CLI::IsMember({"put", "get", "get-single", "echo"}));
-  app.add_option("--keys", keys, "how many; with more, memory matters: count cache misses")
-      ->capture_default_str();
-  app.add_option("--under-way", under_way, "operations at once, of puts and gets")
-      ->check(CLI::PositiveNumber)
-      ->capture_default_str();
-  app.add_option("--rounds", rounds, "of an operation on every key")->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  flags.add("operation", &operation, "what to do",
+            {.is_required = true, .choices = {"put", "get", "get-single", "echo"}});
+  flags.add("--keys", &keys, "how many; with more, memory matters: count cache misses");
+  flags.add("--under-way", &under_way, "operations at once, of puts and gets",
+            {.is_positive = true});
+  flags.add("--rounds", &rounds, "of an operation on every key");
+  if (const auto status = flags.parse(argc, argv)) return *status;
   if (operation == "echo") {
     EchoPath path(keys);
     for (int i = 0; i <= rounds; ++i) path.round();

@@ -1,9 +1,9 @@
 // grey-damage: flips bits in a node's files, one at a time, and says what became of each.
-#include <CLI/CLI.hpp>
 #include <cstdio>
 #include <filesystem>
 #include <map>
 #include <string>
+#include "apps/flags/flags.h"
 
 #include "base/clock.h"
 #include "storage/testing/temporary_directory.h"
@@ -70,17 +70,17 @@ void print_text(const Tally& tally, double seconds) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app{"grey-damage: flips bits in a node's files, and says what became of each"};
-  app.footer("Exit status: 0 all were found or harmless, and healed; 10 not so.");
+  grey::Flags flags("grey-damage: flips bits in a node's files, and says what became of each",
+                    "Exit status: 0 all were found or harmless, and healed; 10 not so.");
   int positions = 1000;
   std::uint64_t seed = 1;
   bool json = false;
   std::string only;
-  app.add_option("--positions", positions, "how many bits, one after the other");
-  app.add_option("--seed", seed, "which ones");
-  app.add_option("--only", only, "in files whose names contain this");
-  app.add_flag("--json", json, "totals as one JSON object");
-  CLI11_PARSE(app, argc, argv);
+  flags.add("--positions", &positions, "how many bits, one after the other", {.is_positive = true});
+  flags.add("--seed", &seed, "which ones");
+  flags.add("--only", &only, "in files whose names contain this");
+  flags.add("--json", &json, "totals as one JSON object");
+  if (const auto status = flags.parse(argc, argv)) return *status;
 
   const grey::SystemClock clock;
   const grey::storage::TemporaryDirectory directory;  // in TMPDIR

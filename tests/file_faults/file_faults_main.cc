@@ -1,9 +1,9 @@
 // grey-file-faults: makes one call of greyd on its files fail after the other.
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
 #include <string>
 #include <vector>
+#include "apps/flags/flags.h"
 
 #include "tests/file_faults/rig/stage.h"
 
@@ -41,21 +41,19 @@ void sweep(const Story& story, int each_max, const std::string& only, Totals& to
 }  // namespace
 
 int main(int argc, char** argv) try {
-  CLI::App app{"grey-file-faults: makes one call of greyd on its files fail after the other"};
-  app.footer(
+  grey::Flags flags(
+      "grey-file-faults: makes one call of greyd on its files fail after the other",
       "TMPDIR=/dev/shm makes it quick; with GREY_TRANSPORT=asio the journal's writes fail, too.\n"
       "Exit status: 0 every promise was kept; 10 not so; 1 no fault matches --only.");
   std::vector<std::string> names;
   for (const Story& story : stories()) names.emplace_back(story.name);
   int each_max = 4;
   std::string only;
-  app.add_option("stories", names, "what the node is doing; default: all")
-      ->check(CLI::IsMember(names));
-  app.add_option("--each", each_max, "of the calls of one kind on one kind of file, so many")
-      ->check(CLI::PositiveNumber)
-      ->capture_default_str();
-  app.add_option("--only", only, "faults whose names contain this: 'kill', 'read engine/N.sst'");
-  CLI11_PARSE(app, argc, argv);
+  flags.add("stories", &names, "what the node is doing; default: all", {.choices = names});
+  flags.add("--each", &each_max, "of the calls of one kind on one kind of file, so many",
+            {.is_positive = true});
+  flags.add("--only", &only, "faults whose names contain this: 'kill', 'read engine/N.sst'");
+  if (const auto status = flags.parse(argc, argv)) return *status;
 
   Totals totals;
   for (const Story& story : stories()) {

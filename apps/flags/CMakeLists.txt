@@ -1,0 +1,1 @@
+grey_module(flags LIBS CLI11::CLI11)
