@@ -49,8 +49,8 @@ RunOptions run_of(const BugEntry& entry, std::uint64_t seed) {
           .bugs = cluster::PlantedBugs(entry.bug)};
 }
 
-[[noreturn]] void hunt(const BugEntry& entry, std::uint64_t seeds, int out) {
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+[[noreturn]] void hunt(const BugEntry& entry, std::uint64_t first, std::uint64_t last, int out) {
+  for (std::uint64_t seed = first; seed <= last; ++seed) {
     Message message{.seed = seed};
     // Told before, too: a broken invariant is the end.
     if (::write(out, &message, sizeof message) != sizeof message) std::_Exit(1);
@@ -71,7 +71,7 @@ std::string first_line_of(int file) {
   return {text, std::strcspn(text, "\n")};
 }
 
-Find look_for(const BugEntry& entry, std::uint64_t seeds) {
+Find first_failure(const BugEntry& entry, std::uint64_t first, std::uint64_t last) {
   int ends[2];
   const int last_words = ::memfd_create("stderr", 0);
   if (last_words < 0 || ::pipe(ends) != 0) std::abort();
@@ -79,7 +79,7 @@ Find look_for(const BugEntry& entry, std::uint64_t seeds) {
   if (child == 0) {
     ::close(ends[0]);
     if (::dup2(last_words, STDERR_FILENO) < 0) std::_Exit(1);
-    hunt(entry, seeds, ends[1]);
+    hunt(entry, first, last, ends[1]);
   }
   ::close(ends[1]);
   Find find;
@@ -96,6 +96,17 @@ Find look_for(const BugEntry& entry, std::uint64_t seeds) {
   if (WIFSIGNALED(status)) find.how = "the run ended: " + first_line_of(last_words);
   ::close(last_words);
   find.caught = !find.how.empty();
+  return find;
+}
+
+/// A seed that fails anyway says nothing of the bug.
+Find look_for(const BugEntry& entry, std::uint64_t seeds) {
+  Find find = first_failure(entry, 1, seeds);
+  if (!find.caught) return {.seeds = find.seeds, .how = "not noticed"};
+  BugEntry without = entry;
+  without.bug = cluster::PlantedBug::none;
+  const Find control = first_failure(without, find.seeds, find.seeds);
+  if (control.caught) return {.seeds = find.seeds, .how = "fails without it, too: " + control.how};
   return find;
 }
 
@@ -144,9 +155,9 @@ int main(int argc, char** argv) {
                            {"seeds", find.seeds},
                            {"how", find.how}});
     if (json) continue;
-    std::printf("rule %2d  %-32s %-10s  %5llu %s\n", entry.rule, std::string(entry.name).c_str(),
-                std::string(entry.profile).c_str(), static_cast<unsigned long long>(find.seeds),
-                find.caught ? ("seeds: " + find.how).c_str() : "seeds, and it was not noticed");
+    std::printf("rule %2d  %-32s %-10s  %5llu seeds: %s\n", entry.rule,
+                std::string(entry.name).c_str(), std::string(entry.profile).c_str(),
+                static_cast<unsigned long long>(find.seeds), find.how.c_str());
     if (story && find.caught) tell_story(entry, find.seeds);
   }
   std::ranges::sort(needed);
