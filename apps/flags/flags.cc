@@ -1,6 +1,7 @@
 #include "apps/flags/flags.h"
 
 #include <CLI/CLI.hpp>
+#include <cstdlib>
 #include <type_traits>
 
 namespace grey {
@@ -9,6 +10,11 @@ namespace {
 // CLI11 takes "-1" for the largest number of 64 bits.
 std::string refuse_minus(const std::string& text) {
   return text.contains('-') ? text + " is not a count" : "";
+}
+
+// CLI::PositiveNumber answers with all 309 digits of the largest double.
+std::string refuse_unless_positive(const std::string& text) {
+  return std::strtod(text.c_str(), nullptr) > 0 ? "" : text + " is not a number above 0";
 }
 
 template <typename Value>
@@ -24,7 +30,7 @@ CLI::Option& declare(CLI::App& app, const std::string& name, Value& value) {
 
 void impose(const FlagRules& rules, CLI::Option& option) {
   option.required(rules.is_required)->envname(rules.environment);
-  if (rules.is_positive) option.check(CLI::PositiveNumber);
+  if (rules.is_positive) option.check(refuse_unless_positive, "POSITIVE");
   if (rules.range) option.check(CLI::Range(rules.range->first, rules.range->second));
   if (!rules.choices.empty()) option.check(CLI::IsMember(rules.choices));
 }
