@@ -20,6 +20,7 @@ def arguments(description):
     parser.add_argument("--system", default=USUAL_SYSTEM,
                         help="regular expression of its name in the report (default: %(default)s)")
     parser.add_argument("--seconds", type=int, default=10)
+    parser.add_argument("--keys", type=int, help="in the stores (default: as grey-compare)")
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path("build/release"))
     return parser
 
@@ -49,6 +50,8 @@ def run(given, perf, read):
         # what the nodes had to do about being filled is over.
         command = [program, "--only", given.row, "--rounds", "2", "--seconds", str(given.seconds),
                    "--before", given.build, "--output", folder]
+        if given.keys:
+            command += ["--keys", str(given.keys)]
         if given.system == USUAL_SYSTEM:  # what other clusters do at rest would count as its own
             command += ["--without", "grey-spread,grey-library,grey-blocking"]
         recorded = f"{folder}/perf.data"
