@@ -1,21 +1,12 @@
 #include "apps/flags/flags.h"
 
 #include <CLI/CLI.hpp>
-#include <cstdlib>
 #include <type_traits>
+
+#include "apps/flags/numbers.h"
 
 namespace grey {
 namespace {
-
-// CLI11 takes "-1" for the largest number of 64 bits.
-std::string refuse_minus(const std::string& text) {
-  return text.contains('-') ? text + " is not a count" : "";
-}
-
-// CLI::PositiveNumber answers with all 309 digits of the largest double.
-std::string refuse_unless_positive(const std::string& text) {
-  return std::strtod(text.c_str(), nullptr) > 0 ? "" : text + " is not a number above 0";
-}
 
 template <typename Value>
 CLI::Option& declare(CLI::App& app, const std::string& name, Value& value) {
@@ -23,7 +14,7 @@ CLI::Option& declare(CLI::App& app, const std::string& name, Value& value) {
     return *app.add_flag(name, value);
   } else {
     CLI::Option& option = *app.add_option(name, value)->capture_default_str();
-    if constexpr (std::is_unsigned_v<Value>) option.check(refuse_minus);
+    if (option.get_default_str() == "[]") option.default_str("");
     return option;
   }
 }
@@ -54,6 +45,7 @@ std::optional<int> Flags::parse(int argc, const char* const* argv) const {
         },
         flag.variable);
   }
+  require_plain_numbers(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -58,6 +58,18 @@ TEST_F(FlagsTest, WrongUseEndsTheProgram) {
   }
 }
 
+TEST_F(FlagsTest, NoNumberIsTakenForAnother) {
+  for (const char* wrong : {"", "010", "0x10", " 1", "18446744073709551616"}) {
+    EXPECT_EQ(parse({"get", "--keys", wrong}), 1) << wrong;
+  }
+  EXPECT_EQ(parse({"get", "--scale", "010"}), 1);
+  EXPECT_EQ(parse({"get", "--seconds", "inf"}), 1);
+  for (const char* right : {"0", "10", "18446744073709551615"}) {
+    EXPECT_EQ(parse({"get", "--keys", right}), std::nullopt);
+    EXPECT_EQ(std::to_string(keys_), right);
+  }
+}
+
 TEST_F(FlagsTest, HelpShowsDefaults) {
   ::testing::internal::CaptureStdout();
   EXPECT_EQ(parse({"--help"}), 0);

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "apps/flags/numbers.h"
 #include "apps/grey_lincheck/files.h"
 #include "apps/progress_line/progress_line.h"
 #include "base/clock.h"
@@ -156,6 +157,7 @@ int main(int argc, char** argv) {
   app.footer(footer);
   Arguments arguments;
   add_options(app, arguments);
+  require_plain_numbers(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

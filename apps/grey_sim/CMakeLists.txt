@@ -1,4 +1,4 @@
-grey_program(grey-sim SOURCES main.cc totals.cc DEPS base progress_line sim
+grey_program(grey-sim SOURCES main.cc totals.cc DEPS base flags progress_line sim
   sim_full_stack lincheck_formats LIBS CLI11::CLI11 nlohmann_json::nlohmann_json fast_allocator)
 
 # Runs that once found a fault and are not among the first seeds, which the simulators' own tests run.

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <string>
 
+#include "apps/flags/numbers.h"
 #include "apps/grey_sim/totals.h"
 #include "apps/progress_line/progress_line.h"
 #include "base/clock.h"
@@ -166,6 +167,7 @@ int main(int argc, char** argv) {
       ->check(CLI::IsMember(sim::reducible()));
   app.add_option("--operations", arguments.reduction.operations_max, "at most; 0: as drawn");
   app.add_option("--clients", arguments.reduction.clients_max, "at most; 0: as drawn");
+  require_plain_numbers(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -3,7 +3,7 @@ add_subdirectory(network)
 add_subdirectory(fault_layer)
 grey_program(grey-torture SOURCES main.cc run.cc rig.cc nemesis.cc workload.cc referee.cc
     final_reads.cc report.cc
-  DEPS base client cluster_ring dev_cluster lincheck lincheck_formats protocol recorded_client
+  DEPS base client cluster_ring dev_cluster flags lincheck lincheck_formats protocol recorded_client
     torture_core torture_network
   LIBS CLI11::CLI11 nlohmann_json::nlohmann_json)
 target_compile_definitions(grey-torture PRIVATE FAULT_LAYER="$<TARGET_FILE:grey_fault_layer>")

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <string>
 
+#include "apps/flags/numbers.h"
 #include "apps/grey_torture/run.h"
 #include "base/clock.h"
 #include "base/random.h"
@@ -165,11 +166,11 @@ int main(int argc, char** argv) {
   rig.fault_layer = FAULT_LAYER;
   rig.seed = system_seed() % 1'000'000;
   app.add_option("--minutes", arguments.minutes, "how long faults go on")
-      ->check(CLI::PositiveNumber)
+      ->check(refuse_unless_positive, "POSITIVE")
       ->capture_default_str();
   app.add_option("--rounds", arguments.rounds,
                  "in place of --minutes: until every fault has struck so often")
-      ->check(CLI::PositiveNumber);
+      ->check(refuse_unless_positive, "POSITIVE");
   app.add_option("--seed", rig.seed, "decides which fault strikes whom and when; default: any");
   app.add_option("--nodes", rig.nodes, "of the cluster")
       ->check(CLI::Range(3, 9))
@@ -191,6 +192,7 @@ int main(int argc, char** argv) {
   app.add_option("--transport", rig.transport, "of the nodes: auto, io_uring or asio")
       ->envname("GREY_TRANSPORT")
       ->capture_default_str();
+  require_plain_numbers(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -5,6 +5,6 @@ grey_program(greyctl
           status_command.cc tree_commands.cc
           bench_command.cc dev_command.cc dev_control.cc dev_directory.cc dev_secrets.cc dev_session.cc
           dev_terminal.cc version_command.cc
-  DEPS base client protocol secrets dev_cluster tree_copy load load_core greyctl_core
+  DEPS base client flags protocol secrets dev_cluster tree_copy load load_core greyctl_core
   LIBS CLI11::CLI11 nlohmann_json::nlohmann_json)
 target_compile_definitions(greyctl PRIVATE GREY_VERSION="${PROJECT_VERSION}")

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "apps/flags/numbers.h"
 #include "apps/greyctl/commands.h"
 #include "base/environment.h"
 #include "base/whole_file.h"
@@ -155,6 +156,7 @@ int main(int argc, char** argv) {
   add_dev_command(app, chosen);
   add_version_command(app, chosen);
   add_completion_command(app);
+  require_plain_numbers(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& help) {

@@ -55,7 +55,7 @@ grey_program(grey-compare
           peers/grey_library.cc peers/grey_server.cc peers/grpc_echo.cc peers/grpc_load.cc
           peers/limits.cc peers/node_times.cc peers/processes.cc
           peers/redis.cc peers/transport_load.cc ../bare_ring.cc
-  DEPS base breaker cluster_ring compare_core compare_run dev_cluster protocol rpc transport
+  DEPS base breaker cluster_ring compare_core compare_run dev_cluster flags protocol rpc transport
        transport_select
   LIBS CLI11::CLI11 nlohmann_json::nlohmann_json PkgConfig::URING compare_messages)
 add_dependencies(grey-compare greyd compare_bare_server compare_grey_server compare_grpc_server

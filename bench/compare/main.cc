@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "apps/flags/numbers.h"
 #include "base/seconds.h"
 #include "bench/compare/core/wording.h"
 #include "bench/compare/environment.h"
@@ -254,6 +255,7 @@ int main(int argc, char** argv) {
                "stay in the machine's network although it has BBR, which holds up large messages");
   app.add_flag("--strict", arguments.strict, "exit status 10 if a target is missed");
   app.footer(grey::compare::footer());
+  grey::require_plain_numbers(app);
   CLI11_PARSE(app, argc, argv);
   return grey::compare::run(arguments);
 }

@@ -36,6 +36,10 @@ class Lists(ClusterCase):
         shown = self.expect(OK, "list", "limit/", "--limit", "5", "-o", "table")
         self.assertIn("5 keys; there may be more: --after limit/0004", shown.err)
 
+    def test_a_limit_is_a_plain_number(self):
+        for wrong in "-1", "", "010":
+            self.assertIn(f"--limit: '{wrong}'", self.expect(USAGE, "list", "--limit", wrong).err)
+
     def test_values_and_versions(self):
         self.put_many("values/", 3)
         lines = self.expect(OK, "list", "values/", "--values", "-o", "ndjson").lines
