@@ -42,6 +42,7 @@ struct Arguments {
   std::uint64_t keys = Shape().keys;
   std::size_t starts = 1;
   int rounds = 5;
+  int rounds_max = 11;
   double seconds = 1;
   bool is_duet = false;
   bool with_long = false;
@@ -149,6 +150,7 @@ int run(const Arguments& arguments) {
   options.keys = arguments.keys;
   options.starts = arguments.starts;
   options.rounds = arguments.rounds;
+  options.rounds_max = arguments.rounds_max;
   options.measured =
       std::chrono::duration_cast<Duration>(std::chrono::duration<double>(arguments.seconds));
   options.progress = show_progress;
@@ -162,6 +164,8 @@ int run(const Arguments& arguments) {
   std::snprintf(measured, sizeof measured, "%d, %g s each after %g s of warm-up", arguments.rounds,
                 arguments.seconds, in_seconds(options.warm_up));
   report.environment.emplace_back("rounds", measured);
+  report.environment.emplace_back("rounds of a close target, at most",
+                                  std::to_string(arguments.rounds_max));
   report.environment.emplace_back("starts", std::to_string(arguments.starts));
   if (arguments.is_duet) {
     bench::take_processor(bench::allowed_processors().size() - 1);  // two are not equally fast
@@ -235,9 +239,10 @@ int main(int argc, char** argv) {
   app.add_option("--redis", arguments.redis, "the same of Redis, or of a fork of it")
       ->check(CLI::ExistingFile)
       ->capture_default_str();
-  app.add_option("--rounds", arguments.rounds, "of every row")
-      ->check(CLI::Range(1, 1000))
-      ->capture_default_str();
+  app.add_option(
+         "--rounds", arguments.rounds,
+         "of every row. Default: 5; with one start, up to 11 for a target on which they disagree")
+      ->check(CLI::Range(1, 1000));
   app.add_option("--starts", arguments.starts,
                  "so often systems are started anew for that many rounds (not those of control and "
                  "overload). From six on the median's interval is told")
@@ -257,5 +262,6 @@ int main(int argc, char** argv) {
   app.footer(grey::compare::footer());
   grey::require_plain_numbers(app);
   CLI11_PARSE(app, argc, argv);
+  if (app.count("--rounds") > 0 || arguments.starts > 1) arguments.rounds_max = arguments.rounds;
   return grey::compare::run(arguments);
 }

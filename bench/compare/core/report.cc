@@ -120,14 +120,38 @@ bool keeps_to(const Target& target, double value) noexcept {
 
 bool is_complete(const Row& row, const Target& target) {
   const std::size_t rounds = ratios_of(row, target, std::nullopt).size();
-  return rounds > 0 && rounds == row.find(target.of)->rounds.size();
+  if (rounds == 0) return false;
+  const Contestant& of = *row.find(target.of);
+  const Contestant& against = target.against.empty() ? of : *row.find(target.against);
+  const auto has_all = [&](const Contestant& one) {
+    return values_of(one, target.measure).size() == one.rounds.size();
+  };
+  return has_all(of) && has_all(against) &&
+         rounds == std::min(of.rounds.size(), against.rounds.size());
+}
+
+static std::vector<double> judged_ratios_of(const Row& row, const Target& target) {
+  const double worst =
+      target.bound == Bound::at_least ? 0 : std::numeric_limits<double>::infinity();
+  return ratios_of(row, target, worst);
 }
 
 bool is_met(const Row& row, const Target& target) {
-  if (!is_complete(row, target)) return false;
-  const double worst =
-      target.bound == Bound::at_least ? 0 : std::numeric_limits<double>::infinity();
-  return keeps_to(target, spread_of(ratios_of(row, target, worst)).median);
+  return is_complete(row, target) &&
+         keeps_to(target, spread_of(judged_ratios_of(row, target)).median);
+}
+
+Score score_of(const Row& row, const Target& target) {
+  Score score;
+  for (const double ratio : judged_ratios_of(row, target)) {
+    ++(keeps_to(target, ratio) ? score.met : score.missed);
+  }
+  return score;
+}
+
+bool is_undecided(const Row& row, const Target& target, int lead) {
+  const Score score = score_of(row, target);
+  return is_complete(row, target) && std::abs(score.met - score.missed) < lead;
 }
 
 bool is_within_spread(const Row& row, const Target& target) {

@@ -58,9 +58,9 @@ struct Spread {
 Spread spread_of(std::vector<double> values);
 
 struct Contestant {
-  std::string id;    // "etcd"
-  std::string name;  // "etcd 3.4, three nodes"
-  std::vector<Sample> rounds = {};
+  std::string id;                     // "etcd"
+  std::string name;                   // "etcd 3.4, three nodes"
+  std::vector<Sample> rounds = {};    // the row's first so many; empty ones from a failure on
   std::vector<Sample> repeated = {};  // turns that were taken again: in no figure
 };
 
@@ -102,13 +102,24 @@ double mean_of(const Contestant& contestant, const std::string& measure);
 Spread found(const Row& row, const Target& target);
 /// Whether such a figure is within the bound.
 bool keeps_to(const Target& target, double value) noexcept;
-/// Every round has counted, and there was one. Those that are missing would have been the worst.
+/// Every turn of both has its figure, and there was one. Those that are missing would have been the
+/// worst.
 bool is_complete(const Row& row, const Target& target);
 /// By the median, in which a round counts as lost if the other systems took more than
 /// harmless_percent of the turn that is compared with. False unless it is complete.
 bool is_met(const Row& row, const Target& target);
 /// Some rounds keep to the bound and others do not: the medians' verdict may be another next time.
 bool is_within_spread(const Row& row, const Target& target);
+
+/// A target's rounds, each judged as is_met() does.
+struct Score {
+  int met = 0, missed = 0;
+};
+Score score_of(const Row& row, const Target& target);
+/// Whether it is complete, and neither side of its score is `lead` ahead. To go on until one is, is
+/// Wald's sequential test for a coin ("Sequential tests of statistical hypotheses", 1945): a narrow
+/// win is doubted as much as a narrow loss.
+bool is_undecided(const Row& row, const Target& target, int lead);
 
 using Pairs = std::vector<std::pair<std::string, std::string>>;
 

@@ -115,8 +115,9 @@ TEST(Verdict, SaysWhetherRoundsDisagree) {
     target.value = value;
     return verdict(row, target);
   };
-  EXPECT_EQ(verdict_for(4), "met");
-  EXPECT_EQ(verdict_for(4.5), "missed, within the spread");
+  EXPECT_EQ(verdict_for(3), "met");
+  EXPECT_EQ(verdict_for(4), "met in 2 of 3 rounds");
+  EXPECT_EQ(verdict_for(4.5), "missed in 2 of 3 rounds");
   EXPECT_EQ(verdict_for(5.5), "missed");
 }
 
@@ -135,12 +136,12 @@ TEST(Verdict, IsNotWonByHinderingTheOther) {
   };
   hinder(row.contestants[0], 60);
   hinder(row.contestants[1], harmless_percent);
-  EXPECT_EQ(verdict_for(Bound::at_least, 0.8), "met");
+  EXPECT_EQ(verdict_for(Bound::at_least, 0.8), "met in 3 of 5 rounds");
   hinder(row.contestants[1], 60);
   EXPECT_EQ(verdict_for(Bound::at_least, 0.8), "flattered by disturbed rounds");
   EXPECT_EQ(verdict_for(Bound::at_most, 0.85), "flattered by disturbed rounds");
-  EXPECT_EQ(verdict_for(Bound::at_least, 0.6), "met");  // by the three others alone
-  EXPECT_EQ(verdict_for(Bound::at_most, 0.9), "met");
+  EXPECT_EQ(verdict_for(Bound::at_least, 0.6), "met in 3 of 5 rounds");
+  EXPECT_EQ(verdict_for(Bound::at_most, 0.9), "met in 3 of 5 rounds");
   EXPECT_EQ(verdict_for(Bound::at_least, 0.9), "missed");
 }
 
@@ -247,8 +248,10 @@ TEST(Markdown, EscapesWhatWouldEndACell) {
                                         .settings = {},
                                         .rows = {two_systems()},
                                         .notes = {"noisy"}});
-  EXPECT_NE(text.find("| put \\| 100 B | throughput ≥ 4x the etcd | 4.00 (3.00–5.00) | met |"),
-            std::string::npos);
+  EXPECT_NE(
+      text.find(
+          "| put \\| 100 B | throughput ≥ 4x the etcd | 4.00 (3.00–5.00) | met in 2 of 3 rounds |"),
+      std::string::npos);
   EXPECT_NE(text.find("- noisy\n"), std::string::npos);
 }
 

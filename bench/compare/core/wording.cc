@@ -109,9 +109,14 @@ std::string in_words(const Pauses& pauses) {
 std::string verdict(const Row& row, const Target& target) {
   if (found(row, target).rounds == 0) return "not measured";
   if (!is_complete(row, target)) return "rounds are missing";
-  if (is_met(row, target)) return "met";
+  const Score score = score_of(row, target);
+  const auto unless_in_all = [all = score.met + score.missed](int rounds) -> std::string {
+    if (rounds == all) return "";
+    return " in " + std::to_string(rounds) + " of " + std::to_string(all) + " rounds";
+  };
+  if (is_met(row, target)) return "met" + unless_in_all(score.met);
   if (keeps_to(target, found(row, target).median)) return "flattered by disturbed rounds";
-  return is_within_spread(row, target) ? "missed, within the spread" : "missed";
+  return "missed" + unless_in_all(score.missed);
 }
 
 std::vector<std::vector<std::string>> limit_lines(const Report& report) {

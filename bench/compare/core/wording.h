@@ -19,6 +19,7 @@ std::string in_words(const Row& row, const Target& target);
 /// "1.40 % of the time; up to 7.10 ms at once; one moment in 1,000 waits for 5.20 ms or longer".
 std::string in_words(const Pauses& pauses);
 /// "met", "missed", "flattered by disturbed rounds", "rounds are missing" or "not measured".
+/// Where rounds disagree, the first two go on: "met in 6 of 11 rounds".
 std::string verdict(const Row& row, const Target& target);
 
 /// How the rounds become one figure. A median would hide work that falls into few of them.

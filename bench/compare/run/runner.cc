@@ -81,7 +81,7 @@ class RowRun {
       for (std::size_t i = 0; i < entrants_.size(); ++i) {
         start(entrants_[(i + start_) % entrants_.size()]);
       }
-      for (int round = 0; round < options_.rounds; ++round) run_round(round);
+      for (int round = 0; round < rounds_max(); ++round) run_round(round);
       for (Entrant& entrant : entrants_) entrant.system.reset();
     }
     for (const std::string& problem : disturbances_of(row_)) row_.problems.push_back(problem);
@@ -95,12 +95,32 @@ class RowRun {
     options_.progress(plan_.id + (options_.starts > 1 ? which : "") + ": " + what);
   }
 
+  int rounds_max() const {
+    return std::max(options_.rounds, options_.starts == 1 ? options_.rounds_max : 0);
+  }
+
+  // Samples are paired by their places, so who has sat out a round must not come back. Nor does it:
+  // its targets were decided, and get no further ratio.
+  bool is_needed(const Entrant& entrant, int round) const {
+    if (round < options_.rounds) return true;
+    return std::ranges::any_of(row_.targets, [&](const Target& target) {
+      return (target.of == entrant.id || target.against == entrant.id) &&
+             is_undecided(row_, target, options_.rounds);
+    });
+  }
+
   void run_round(int round) {
     const std::size_t together = options_.is_duet ? 2 : 1;
-    const std::size_t count = entrants_.size() / together;
-    for (std::size_t i = 0; i < count; ++i) {
-      const std::size_t next = (i + start_ + static_cast<std::size_t>(round)) % count * together;
-      tell("round " + std::to_string(round + 1) + " of " + std::to_string(options_.rounds) + " (" +
+    std::vector<std::size_t> needed;
+    for (std::size_t i = 0; i < entrants_.size(); i += together) {
+      if (is_needed(entrants_[i], round)) needed.push_back(i);
+    }
+    const std::string rounds = round < options_.rounds ? std::to_string(options_.rounds)
+                                                       : "up to " + std::to_string(rounds_max());
+    for (std::size_t i = 0; i < needed.size(); ++i) {
+      const std::size_t next =
+          needed[(i + start_ + static_cast<std::size_t>(round)) % needed.size()];
+      tell("round " + std::to_string(round + 1) + " of " + rounds + " (" +
            std::to_string(turn_length() / milliseconds(1)) + " ms), " + entrants_[next].name);
       take_turn(next, together);
       repeat_while_hindered(next);

@@ -28,6 +28,9 @@ struct RunOptions {
   /// benchmarking in reasonable time", ISMM 2013).
   std::size_t starts = 1;
   int rounds = 5;  // after each start
+  /// Up to so many rounds for the systems of a target that is_undecided() with `rounds` as its
+  /// lead. Only with one start.
+  int rounds_max = 0;
   Duration warm_up = std::chrono::milliseconds(500);
   Duration measured = std::chrono::seconds(1);
   std::function<void(const std::string&)> progress = [](const std::string&) {};

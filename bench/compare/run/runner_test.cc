@@ -64,9 +64,10 @@ class ChildProcess {
 /// What a test has a system do, and what it was asked.
 struct Script {
   Status started;
-  std::vector<std::string> files;  // that it makes when it starts
-  std::uint64_t failures = 0;      // in each turn
-  std::size_t hindered_turns = 0;  // its first so many
+  std::vector<std::string> files;          // that it makes when it starts
+  std::uint64_t failures = 0;              // in each turn
+  std::size_t hindered_turns = 0;          // its first so many
+  std::vector<double> per_second = {100};  // turn by turn; the last one stays
   std::vector<pid_t> processes;
   std::function<Status(std::size_t round)> on_turn = [](std::size_t) { return Status(); };
   std::vector<Shape> turns;
@@ -94,7 +95,9 @@ class Scripted final : public System {
     }
     script_.turns.push_back(shape);
     const bool is_hindered = script_.turns.size() <= script_.hindered_turns;
-    meter.adopt({.sample = {.measures = {{measure::per_second, is_hindered ? 50 : 100},
+    const double rate =
+        script_.per_second[std::min(script_.turns.size(), script_.per_second.size()) - 1];
+    meter.adopt({.sample = {.measures = {{measure::per_second, is_hindered ? 50 : rate},
                                          {measure::others_percent, is_hindered ? 50 : 0},
                                          {measure::servers_cpu_us, 1},
                                          {measure::generator_cpu_us, 1}}},
@@ -152,6 +155,40 @@ TEST_F(CompareRunner, SystemsThatNeverRestWinNothing) {
   const Row row = run();
   EXPECT_EQ(scripts["b"].turns.size(), 6u);
   EXPECT_EQ(verdict(row, row.targets[0]), "flattered by disturbed rounds");
+}
+
+TEST_F(CompareRunner, ANarrowWinIsDoubtedAsMuchAsANarrowLoss) {
+  options.rounds_max = 11;
+  scripts["b"].per_second = {90, 90, 110};
+  scripts["c"].per_second = {110, 110, 90};
+  const Row row = run();
+  EXPECT_EQ(verdict(row, row.targets[0]), "missed in 5 of 7 rounds");
+  EXPECT_EQ(verdict(row, row.targets[1]), "met in 5 of 7 rounds");
+}
+
+TEST_F(CompareRunner, OnlyTheSystemsOfACloseTargetGoOnAndNotForEver) {
+  options.rounds_max = 5;
+  scripts["c"].per_second = {90, 110, 90, 110, 90};
+  std::string order;
+  options.progress = [&](const std::string& text) {
+    if (text.contains("of up to 5")) order += text.back();
+  };
+  const Row row = run();
+  EXPECT_EQ(order, "caac");
+  EXPECT_EQ(verdict(row, row.targets[0]), "met");
+  EXPECT_EQ(verdict(row, row.targets[1]), "met in 3 of 5 rounds");
+  EXPECT_THAT(row.problems, ElementsAre());
+}
+
+TEST_F(CompareRunner, AFailureInAFurtherRoundCostsTheDecidedTargetsToo) {
+  options.rounds_max = 11;
+  scripts["c"].per_second = {90, 110};
+  scripts["a"].on_turn = [](std::size_t round) {
+    return round < 4 ? Status() : fail(ErrorCode::peer_closed, "gone");
+  };
+  const Row row = run();
+  for (const Target& target : row.targets) EXPECT_EQ(verdict(row, target), "rounds are missing");
+  EXPECT_EQ(scripts["c"].turns.size(), 4u);
 }
 
 TEST_F(CompareRunner, EachRoundBeginsWithAnotherSystemAndWithOtherKeys) {
