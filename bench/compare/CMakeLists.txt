@@ -49,7 +49,7 @@ grey_program(grey-compare-client
   DEPS base client compare_core compare_run LIBS nlohmann_json::nlohmann_json)
 
 grey_program(grey-compare
-  SOURCES main.cc environment.cc other_programs.cc rows.cc systems.cc
+  SOURCES main.cc environment.cc rows.cc systems.cc
           load/session_load.cc load/stream_load.cc
           peers/call_load.cc peers/etcd.cc peers/grey_calls.cc peers/grey_cluster.cc
           peers/grey_library.cc peers/grey_server.cc peers/grpc_echo.cc peers/grpc_load.cc

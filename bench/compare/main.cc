@@ -19,8 +19,8 @@
 #include "base/seconds.h"
 #include "bench/compare/core/wording.h"
 #include "bench/compare/environment.h"
-#include "bench/compare/other_programs.h"
 #include "bench/compare/rows.h"
+#include "bench/compare/run/other_programs.h"
 #include "bench/compare/run/own_network.h"
 #include "bench/compare/run/processor_watch.h"
 #include "bench/compare/run/runner.h"
@@ -42,7 +42,7 @@ struct Arguments {
   std::uint64_t keys = Shape().keys;
   std::size_t starts = 1;
   int rounds = 5;
-  int rounds_max = 11;
+  int further_rounds = 6;
   double seconds = 1;
   bool is_duet = false;
   bool with_long = false;
@@ -150,7 +150,7 @@ int run(const Arguments& arguments) {
   options.keys = arguments.keys;
   options.starts = arguments.starts;
   options.rounds = arguments.rounds;
-  options.rounds_max = arguments.rounds_max;
+  options.further_rounds = arguments.further_rounds;
   options.measured =
       std::chrono::duration_cast<Duration>(std::chrono::duration<double>(arguments.seconds));
   options.progress = show_progress;
@@ -165,7 +165,7 @@ int run(const Arguments& arguments) {
                 arguments.seconds, in_seconds(options.warm_up));
   report.environment.emplace_back("rounds", measured);
   report.environment.emplace_back("rounds of a close target, at most",
-                                  std::to_string(arguments.rounds_max));
+                                  std::to_string(options.rounds_max()));
   report.environment.emplace_back("starts", std::to_string(arguments.starts));
   if (arguments.is_duet) {
     bench::take_processor(bench::allowed_processors().size() - 1);  // two are not equally fast
@@ -262,6 +262,6 @@ int main(int argc, char** argv) {
   app.footer(grey::compare::footer());
   grey::require_plain_numbers(app);
   CLI11_PARSE(app, argc, argv);
-  if (app.count("--rounds") > 0 || arguments.starts > 1) arguments.rounds_max = arguments.rounds;
+  if (app.count("--rounds") > 0) arguments.further_rounds = 0;
   return grey::compare::run(arguments);
 }

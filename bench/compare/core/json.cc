@@ -39,7 +39,8 @@ ordered_json json_of(const Row& row, const Target& target) {
                       {"found", json_of(found(row, target))}};
   if (found(row, target).rounds > 0) {
     out["met"] = is_met(row, target);
-    out["within_spread"] = is_within_spread(row, target);
+    const Score score = score_of(row, target);
+    out["rounds"] = {{"met", score.met}, {"missed", score.missed}};
   }
   return out;
 }

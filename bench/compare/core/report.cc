@@ -154,9 +154,4 @@ bool is_undecided(const Row& row, const Target& target, int lead) {
   return is_complete(row, target) && std::abs(score.met - score.missed) < lead;
 }
 
-bool is_within_spread(const Row& row, const Target& target) {
-  const Spread spread = found(row, target);
-  return spread.least < target.value && target.value < spread.most;
-}
-
 }  // namespace grey::compare

@@ -108,8 +108,6 @@ bool is_complete(const Row& row, const Target& target);
 /// By the median, in which a round counts as lost if the other systems took more than
 /// harmless_percent of the turn that is compared with. False unless it is complete.
 bool is_met(const Row& row, const Target& target);
-/// Some rounds keep to the bound and others do not: the medians' verdict may be another next time.
-bool is_within_spread(const Row& row, const Target& target);
 
 /// A target's rounds, each judged as is_met() does.
 struct Score {

@@ -238,6 +238,7 @@ TEST(Json, HasEverySampleAndVerdict) {
   EXPECT_EQ(row["systems"][0]["per_second"]["median"], 500);
   EXPECT_EQ(row["targets"][0]["found"]["least"], 3);
   EXPECT_EQ(row["targets"][0]["met"], true);
+  EXPECT_EQ(row["targets"][0]["rounds"], nlohmann::json({{"met", 2}, {"missed", 1}}));
   EXPECT_TRUE(row["targets"][2]["found"].is_null());
   EXPECT_FALSE(row["targets"][2].contains("met"));
 }

@@ -81,7 +81,7 @@ class RowRun {
       for (std::size_t i = 0; i < entrants_.size(); ++i) {
         start(entrants_[(i + start_) % entrants_.size()]);
       }
-      for (int round = 0; round < rounds_max(); ++round) run_round(round);
+      for (int round = 0; round < options_.rounds_max(); ++round) run_round(round);
       for (Entrant& entrant : entrants_) entrant.system.reset();
     }
     for (const std::string& problem : disturbances_of(row_)) row_.problems.push_back(problem);
@@ -93,10 +93,6 @@ class RowRun {
     const std::string which =
         ", start " + std::to_string(start_ + 1) + " of " + std::to_string(options_.starts);
     options_.progress(plan_.id + (options_.starts > 1 ? which : "") + ": " + what);
-  }
-
-  int rounds_max() const {
-    return std::max(options_.rounds, options_.starts == 1 ? options_.rounds_max : 0);
   }
 
   // Samples are paired by their places, so who has sat out a round must not come back. Nor does it:
@@ -115,8 +111,9 @@ class RowRun {
     for (std::size_t i = 0; i < entrants_.size(); i += together) {
       if (is_needed(entrants_[i], round)) needed.push_back(i);
     }
-    const std::string rounds = round < options_.rounds ? std::to_string(options_.rounds)
-                                                       : "up to " + std::to_string(rounds_max());
+    const std::string rounds = round < options_.rounds
+                                   ? std::to_string(options_.rounds)
+                                   : "up to " + std::to_string(options_.rounds_max());
     for (std::size_t i = 0; i < needed.size(); ++i) {
       const std::size_t next =
           needed[(i + start_ + static_cast<std::size_t>(round)) % needed.size()];

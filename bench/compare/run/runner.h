@@ -28,13 +28,15 @@ struct RunOptions {
   /// benchmarking in reasonable time", ISMM 2013).
   std::size_t starts = 1;
   int rounds = 5;  // after each start
-  /// Up to so many rounds for the systems of a target that is_undecided() with `rounds` as its
-  /// lead. Only with one start.
-  int rounds_max = 0;
+  /// At most, for the systems of a target that is_undecided() with `rounds` as its lead.
+  int further_rounds = 0;
   Duration warm_up = std::chrono::milliseconds(500);
   Duration measured = std::chrono::seconds(1);
   std::function<void(const std::string&)> progress = [](const std::string&) {};
   std::function<void()> sync_disks = ::sync;  // between turns
+
+  /// Several starts have no further rounds: each is to count alike.
+  int rounds_max() const noexcept { return starts == 1 ? rounds + further_rounds : rounds; }
 };
 
 /// `kinds` has all systems that the plan names. One that fails, or loses a process, is named in

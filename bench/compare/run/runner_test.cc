@@ -158,7 +158,7 @@ TEST_F(CompareRunner, SystemsThatNeverRestWinNothing) {
 }
 
 TEST_F(CompareRunner, ANarrowWinIsDoubtedAsMuchAsANarrowLoss) {
-  options.rounds_max = 11;
+  options.further_rounds = 8;
   scripts["b"].per_second = {90, 90, 110};
   scripts["c"].per_second = {110, 110, 90};
   const Row row = run();
@@ -167,7 +167,7 @@ TEST_F(CompareRunner, ANarrowWinIsDoubtedAsMuchAsANarrowLoss) {
 }
 
 TEST_F(CompareRunner, OnlyTheSystemsOfACloseTargetGoOnAndNotForEver) {
-  options.rounds_max = 5;
+  options.further_rounds = 2;
   scripts["c"].per_second = {90, 110, 90, 110, 90};
   std::string order;
   options.progress = [&](const std::string& text) {
@@ -181,7 +181,7 @@ TEST_F(CompareRunner, OnlyTheSystemsOfACloseTargetGoOnAndNotForEver) {
 }
 
 TEST_F(CompareRunner, AFailureInAFurtherRoundCostsTheDecidedTargetsToo) {
-  options.rounds_max = 11;
+  options.further_rounds = 8;
   scripts["c"].per_second = {90, 110};
   scripts["a"].on_turn = [](std::size_t round) {
     return round < 4 ? Status() : fail(ErrorCode::peer_closed, "gone");

@@ -1,4 +1,4 @@
-#include "bench/compare/other_programs.h"
+#include "bench/compare/run/other_programs.h"
 
 #include "bench/compare/run/program_output.h"
 
@@ -28,7 +28,7 @@ Row run_lanes(const std::string& folder, const RunOptions& options) {
                           {.id = "spinning", .name = "no bulk, processors kept busy"}},
           .targets = {{measure::p999_us, "busy", "idle", Bound::at_most, 3}},
           .limits = {{measure::p999_us, "spinning", "idle", Bound::at_most, 3}}};
-  for (int round = 0; round < std::max(options.rounds, options.rounds_max); ++round) {
+  for (int round = 0; round < options.rounds_max(); ++round) {
     if (round >= options.rounds && !is_undecided(row, row.targets[0], options.rounds)) break;
     options.progress("control: round " + std::to_string(round + 1));
     const Result<json> found = figures_of(
