@@ -14,7 +14,7 @@ class Sender : public transport::StreamHandler {
   void start() { stream_->start(*this); }
   void append(ByteView bytes) { next_.append(bytes); }
   void flush() {
-    if (next_.empty()) return;
+    if (next_.empty() || stream_ == nullptr) return;
     if (sending_) return stream_->hurry_sent();
     sending_ = true;
     stream_->send_unhurried(std::exchange(next_, std::move(spare_)));
@@ -25,7 +25,12 @@ class Sender : public transport::StreamHandler {
     spare_ = std::move(batch);
     flush();
   }
-  void on_closed(const Error&) override {}
+  // A server that keeps its ends would otherwise grow with every round.
+  void on_closed(const Error&) override {
+    stream_.reset();
+    next_ = {};
+    spare_ = {};
+  }
 
  private:
   std::unique_ptr<transport::Stream> stream_;
