@@ -14,7 +14,7 @@ LeafTree::LeafTree(const Arc& arc, const std::vector<StoredLeaf>& stored)
 
 void LeafTree::cover(std::span<const StoredLeaf> stored) {
   for (const Span& span : spans_) adopt(span, stored);
-  for (LeafList::Place at; !leaves_.is_end(at); at = leaves_.next(at)) line_up(at);
+  for (LeafList::Place at; !leaves_.is_end(at); at = leaves_.next(at)) line_up_new(at);
 }
 
 // Leaves of another cut of the ring, or left over from one, do not fit and are passed over.
@@ -86,6 +86,7 @@ std::vector<Token> LeafTree::suspend() {
   suspended_ = recount_spoiled_ = true;
   leaves_ = {};
   turns_.clear();
+  gaps_.clear();
   cover({});
   return stored;
 }
@@ -142,16 +143,31 @@ void LeafTree::line_up(const LeafList::Place& at) {
   turns_.push_back(leaves_[at].first);
 }
 
-std::optional<RecordSpan> LeafTree::begin_count() {
+void LeafTree::line_up_new(const LeafList::Place& at) {
+  if (leaves_[at].state != LeafState::uncounted) return line_up(at);
+  leaves_[at].in_turn = true;
+  gaps_.push_back(leaves_[at].first);
+}
+
+Token LeafTree::take_turn() {
+  const Token first = gaps_.empty() ? turns_.front() : gaps_.back();
+  if (gaps_.empty()) {
+    turns_.pop_front();
+  } else {
+    gaps_.pop_back();
+  }
+  return first;
+}
+
+std::optional<RecordSpan> LeafTree::begin_count(std::size_t records_enough) {
   GREY_CHECK(recount_ == nullptr);
   while (wants_count()) {
-    const LeafList::Place at = leaves_.find(turns_.front());
-    turns_.pop_front();
+    const LeafList::Place at = leaves_.find(take_turn());
     if (!wants_count(at)) {  // it has become smaller
       leaves_[at].in_turn = false;
       continue;
     }
-    recount_ = std::make_unique<Recount>(span_of(at));
+    recount_ = std::make_unique<Recount>(span_of(at), records_enough);
     recount_spoiled_ = false;
     return recount_->ahead();
   }
@@ -180,7 +196,7 @@ std::optional<RecordSpan> LeafTree::take_page(const RecordPage& page, std::vecto
     total.keys += leaf.keys;
     all_counted = all_counted && leaf.state == LeafState::counted;
     changed.push_back(leaf.first);
-    line_up(leaves_.find(leaf.first));
+    line_up_new(leaves_.find(leaf.first));
   }
   if (before.state == LeafState::counted && all_counted &&
       (before.sum != total.sum || before.keys != total.keys)) {
@@ -199,7 +215,7 @@ void LeafTree::give_up_count() {
 
 std::size_t LeafTree::memory_bytes() const noexcept {
   return sizeof(*this) + spans_.capacity() * sizeof(Span) + leaves_.memory_bytes() +
-         turns_.size() * sizeof(Token);
+         (turns_.size() + gaps_.capacity()) * sizeof(Token);
 }
 
 void LeafTree::check_invariants() const {

@@ -6,8 +6,7 @@
 //
 //   its sum and number are those of the records in its span, all changes told so far included.
 //
-// Whoever writes the changes to disk writes the leaves that they touch in the same batch, so that
-// it holds there, too.
+// cluster/store/leaf_keeper.h tells how it holds on disk, too.
 //
 // Pure and single-threaded.
 #pragma once
@@ -73,12 +72,17 @@ class LeafTree {
   // ---- counting -----------------------------------------------------------------------------
   // One leaf at a time: begin_count(), then a page for each span that is asked for.
 
-  bool wants_count() const noexcept {
-    return !suspended_ && recount_ == nullptr && !turns_.empty();
-  }
+  bool wants_count() const noexcept { return has_gaps() || turns() > 0; }
+  /// Gaps are what a start, resume() or the count of a large leaf has left without sums. They are
+  /// counted first: while there is one, no comparison of the range can end. They run out, because
+  /// neither a write nor a failure makes one.
+  bool has_gaps() const noexcept { return may_count() && !gaps_.empty(); }
+  /// Other leaves that wait: to be divided, because they were doubted, or for another try.
+  std::size_t turns() const noexcept { return may_count() ? turns_.size() : 0; }
   /// The records to read first, as soon as all changes so far are where they are read from. None if
   /// there is nothing to count. Every change from now on has to come to replace().
-  std::optional<RecordSpan> begin_count();
+  /// `records_enough` is as for Recount; each count waits for a commit, and seeks in every table.
+  std::optional<RecordSpan> begin_count(std::size_t records_enough = 4096);
   /// The records to read next; none: this count is over, and `changed` has been given the first
   /// tokens of all leaves that it made.
   std::optional<RecordSpan> take_page(const RecordPage& page, std::vector<Token>& changed);
@@ -98,7 +102,10 @@ class LeafTree {
   void adopt(const Span& span, std::span<const StoredLeaf> stored);
   Span span_of(const LeafList::Place& at) const noexcept;
   bool wants_count(const LeafList::Place& at) const noexcept;
+  bool may_count() const noexcept { return !suspended_ && recount_ == nullptr; }
   void line_up(const LeafList::Place& at);
+  void line_up_new(const LeafList::Place& at);
+  Token take_turn();
 
   // What every change looks at is together: each line of memory may be a cache miss.
   const Arc arc_;
@@ -106,6 +113,7 @@ class LeafTree {
   std::unique_ptr<Recount> recount_;  // the one under way
   bool suspended_ = false;
   std::deque<Token> turns_;  // first tokens of leaves that are to be counted
+  std::vector<Token> gaps_;  // the same, before all of those
   const std::vector<Span> spans_;
   bool recount_spoiled_ = false;  // what it has read is worth nothing
   std::uint64_t wrong_sums_ = 0;

@@ -71,7 +71,7 @@ TEST(LeafTreeAtRandom, CountsWhatANaiveCountDoes) {
       if (what < 15) {
         if (!ahead) {
           seen.clear();
-          ahead = tree.begin_count();
+          ahead = tree.begin_count(512);
           continue;
         }
         ModelRange shown = model;
@@ -161,10 +161,12 @@ TEST(LeafTree, CountsOnlyWhatNoStoredLeafCovers) {
   stored.erase(stored.begin() + 5);
   LeafTree restored(arc, stored);
   EXPECT_EQ(restored.leaf_count(), tree.leaf_count());
+  EXPECT_TRUE(restored.has_gaps());
   const auto ahead = restored.begin_count();
   ASSERT_TRUE(ahead.has_value());
   EXPECT_EQ(ahead->tokens, lost.span);
   restored.give_up_count();
+  EXPECT_FALSE(restored.has_gaps());  // or a leaf that cannot be read would hold up all others
   model.count(restored);
   ASSERT_TRUE(agree(restored, model));
   EXPECT_EQ(restored.stored_form(lost.span.first), lost);

@@ -63,7 +63,7 @@ Leaf Recount::sum_of(const Span& span) const noexcept {
 bool Recount::finished() const noexcept {
   if (!ahead_) return true;
   const Token unread = ahead_->tokens.first;
-  return unread > span_.first && sum_of({span_.first, unread - 1}).keys >= records_enough;
+  return unread > span_.first && sum_of({span_.first, unread - 1}).keys >= records_enough_;
 }
 
 void Recount::divide(const Span& span, std::vector<Leaf>& out) const {

@@ -21,11 +21,10 @@ namespace grey::cluster {
 
 class Recount {
  public:
-  /// So many records are enough for one recount; what lies behind them becomes leaves that are to
-  /// be counted in turn. So a recount is over soon, and what it remembers is little.
-  static constexpr std::size_t records_enough = 512;
-
-  explicit Recount(const Span& span) : span_(span), ahead_(RecordSpan{span, {}, {}}) {}
+  /// It ends with the page that brings `records_enough`; what lies behind them becomes leaves that
+  /// are to be counted in turn. So a recount is over soon, and what it remembers is little.
+  Recount(const Span& span, std::size_t records_enough)
+      : span_(span), records_enough_(records_enough), ahead_(RecordSpan{span, {}, {}}) {}
 
   const Span& span() const noexcept { return span_; }
   /// What the next page is to be of.
@@ -52,6 +51,7 @@ class Recount {
   void divide(const Span& span, std::vector<Leaf>& out) const;
 
   const Span span_;
+  const std::size_t records_enough_;
   std::optional<RecordSpan> ahead_;  // not read yet
   std::map<Token, Group> groups_;
   std::map<RecordPlace, Digest> changed_;  // ahead of the pages: the newest state

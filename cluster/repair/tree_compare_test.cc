@@ -222,7 +222,7 @@ TEST(TreeComparison, OfAMillionKeysCostsAKilobyteForEachLeafThatDiffers) {
   LeafTree own_tree(arc);
   std::vector<Token> changed;
   while (own_tree.wants_count()) {
-    auto ahead = own_tree.begin_count();
+    auto ahead = own_tree.begin_count(512);
     while (ahead) ahead = own_tree.take_page(own.page(*ahead, 256), changed);
   }
   ASSERT_EQ(own_tree.sum().keys, keys);

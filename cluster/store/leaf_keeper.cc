@@ -14,7 +14,7 @@ namespace grey::cluster {
 
 namespace {
 
-constexpr std::size_t page_records = 256;
+constexpr std::size_t page_records = 1024;
 constexpr Duration pause_after_failed_count = std::chrono::milliseconds(100);
 // A leaf goes back to the disk after one to two of these without a change.
 constexpr Duration rest_period = std::chrono::minutes(2);
@@ -260,17 +260,36 @@ void LeafKeeper::count_soon() {
   });
 }
 
-void LeafKeeper::count_next() {
-  if (counting_ != nullptr || trees_.empty()) return;
-  auto at = trees_.upper_bound(counted_last_);
+// Gaps go range by range, and in the same order on all replicas: a comparison needs the whole of a
+// range on both sides. Otherwise a range gets as many turns as it has leaves waiting when it is
+// visited. With one turn each the large ranges would fall behind for as long as keys are added.
+std::optional<RangeToken> LeafKeeper::next_to_count() {
+  for (const auto& [range, tree] : trees_) {
+    if (tree.has_gaps()) return range;
+  }
+  if (turns_left_ > 0 && tree_of(visited_)->wants_count()) {
+    --turns_left_;
+    return visited_;
+  }
+  auto at = trees_.upper_bound(visited_);
   for (std::size_t i = 0; i < trees_.size(); ++i, ++at) {
     if (at == trees_.end()) at = trees_.begin();
-    const auto ahead = at->second.begin_count();
+    if (!at->second.wants_count()) continue;
+    turns_left_ = at->second.turns() - 1;
+    return visited_ = at->first;
+  }
+  return std::nullopt;
+}
+
+void LeafKeeper::count_next() {
+  if (counting_ != nullptr) return;
+  while (const auto range = next_to_count()) {
+    LeafTree* const tree = find(*range);
+    const auto ahead = tree->begin_count();
     if (!ahead) continue;
-    counting_ = &at->second;
-    counted_last_ = at->first;
+    counting_ = tree;
     for (const auto& [name, write] : large_writes_) {
-      if (write.range == at->first) {
+      if (write.range == *range) {
         counting_->replace(write.token, name, write.before, write.before);
       }
     }

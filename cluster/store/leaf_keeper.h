@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <vector>
@@ -104,6 +105,7 @@ class LeafKeeper {
   void put_back_rested(std::uint64_t periods);
   bool has_large_write(const LeafTree& tree, const Span& span) const noexcept;
   void count_soon();
+  std::optional<RangeToken> next_to_count();
   void count_next();
   void read_page(const RecordSpan& span);
 
@@ -119,7 +121,8 @@ class LeafKeeper {
   bool rest_timer_set_ = false;
   std::map<Bytes, LargeWrite> large_writes_;  // under way, by packed name
   LeafTree* counting_ = nullptr;              // one at a time
-  RangeToken counted_last_ = 0;
+  RangeToken visited_ = 0;                    // the range whose leaves have their turns
+  std::size_t turns_left_ = 0;                // of that visit
   bool count_posted_ = false;
   LeafCounters counters_;
   std::shared_ptr<char> alive_ = std::make_shared<char>();

@@ -45,7 +45,7 @@ struct ModelRange {
   void count(LeafTree& tree) const {
     std::vector<Token> changed;
     while (tree.wants_count()) {
-      auto ahead = tree.begin_count();
+      auto ahead = tree.begin_count(512);  // so that few records take several counts
       while (ahead) ahead = tree.take_page(page(*ahead, 100), changed);
     }
   }
