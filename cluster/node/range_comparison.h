@@ -12,21 +12,13 @@
 #include <vector>
 
 #include "cluster/node/peer_calls.h"
+#include "cluster/repair/compared_range.h"
 #include "cluster/repair/key_compare.h"
 #include "cluster/repair/tree_compare.h"
 #include "cluster/store/store_node.h"
 #include "storage/engine.h"
 
 namespace grey::cluster {
-
-/// Where two replicas differed. All that was compared was durable by the end of it, on both sides.
-/// A record that was written meanwhile may be in it, or not.
-struct ComparedRange {
-  std::vector<Span> different;  // leaves
-  std::vector<Span> uncounted;  // not compared: one side has no sum of them yet
-  std::vector<KeyDifference> keys;
-  std::uint64_t bytes = 0;  // of messages, both ways
-};
 
 class RangeComparer {
  public:

@@ -92,6 +92,7 @@ void RangeSweeps::compare_all_with(NodeId peer, bool only_own) {
   constexpr Duration behind_those = std::chrono::milliseconds(1);
   for (std::size_t i = 0; i < pairs_.size(); ++i) {
     if (pairs_[i].state.peer != peer || (only_own && !pairs_[i].is_own)) continue;
+    forget_what_was_seen(pairs_[i]);
     const bool first = written.contains(pairs_[i].state.range);
     set_due(i, now + options_.settle_time + pairs_[i].turn * options_.turn_time +
                    (first ? Duration(0) : behind_those));
@@ -110,9 +111,15 @@ void RangeSweeps::forget_sync_with(NodeId peer) {
   for (Pair& pair : pairs_) {
     if (pair.state.peer != peer) continue;
     pair.state.in_sync_since.reset();
-    pair.again_delay = {};
+    forget_what_was_seen(pair);
     if (pair.is_own) ++catching.open;
   }
+}
+
+void RangeSweeps::forget_what_was_seen(Pair& pair) {
+  pair.differences.forget();
+  pair.again_delay = {};
+  pair.is_outdated = pair.under_way;
 }
 
 void RangeSweeps::shut_down() {
@@ -169,49 +176,54 @@ void RangeSweeps::begin(std::size_t pair) {
 void RangeSweeps::finish(std::size_t pair, Duration wait) {
   pairs_[pair].under_way = false;
   --running_;
-  const bool is_done = !pairs_[pair].is_own && pairs_[pair].state.in_sync_since;
-  set_due(pair, is_done ? never : executor_.now() + wait);
+  if (std::exchange(pairs_[pair].is_outdated, false)) {
+    set_due(pair, executor_.now() + options_.settle_time);
+  } else {
+    const bool is_done = !pairs_[pair].is_own && pairs_[pair].state.in_sync_since;
+    set_due(pair, is_done ? never : executor_.now() + wait);
+  }
   arm();
 }
 
 // ---- what was found ---------------------------------------------------------------------------
 
 void RangeSweeps::on_compared(std::size_t index, Result<ComparedRange> found) {
-  if (!found) return finish(index, retry_delay);
   Pair& pair = pairs_[index];
-  const std::uint64_t keys_before = pair.state.keys_different;
-  note(pair, *found);
-  if (pair.state.in_sync_since) {
-    pair.again_delay = {};
-    pair.alike_but_for_sums = false;
-    return finish(index, random_.between(options_.interval_max / 2, options_.interval_max));
-  }
-  if (found->different.empty()) return finish(index, count_delay);
-  // The records are alike and their sums are not: written meanwhile, or, if it happens again, one
-  // sum is wrong.
-  const bool is_second = std::exchange(pair.alike_but_for_sums, found->keys.empty());
-  if (is_second && found->keys.empty()) {
-    for (const Span& span : found->different) store_.doubt_sum(pair.state.range, span.first);
-  }
-  const bool closer = found->keys.size() < keys_before;
-  pair.again_delay = pair.again_delay == Duration(0) || closer
-                         ? options_.again_delay
-                         : std::min(2 * pair.again_delay, options_.again_delay_max);
+  if (!found || pair.is_outdated) return finish(index, retry_delay);
+  if (missed_.contains(pair.state.peer)) pair.differences.forget();  // hints cannot be relied on
+  const auto [is_in_sync, doubtful] = pair.differences.judge(*found);
+  for (const Span& leaf : doubtful) store_.doubt_sum(pair.state.range, leaf.first);
+  const Duration wait = wait_after(pair, *found, is_in_sync);
+  note(pair, *found, is_in_sync);
+  // Also what seems to be under way: it is little, and nobody looks again for hours.
   auto missed = cluster::tell_missed(found->keys, store_.ring().topology().epoch, pair.state.range);
-  hand_over(std::make_shared<Sweep>(index, *std::move(found), std::move(missed)));
+  hand_over(std::make_shared<Sweep>(index, *std::move(found), std::move(missed), wait));
 }
 
-void RangeSweeps::note(Pair& pair, const ComparedRange& found) {
+Duration RangeSweeps::wait_after(Pair& pair, const ComparedRange& found, bool is_in_sync) {
+  if (is_in_sync) {
+    pair.again_delay = {};
+    return random_.between(options_.interval_max / 2, options_.interval_max);
+  }
+  if (found.different.empty()) return count_delay;
+  const bool closer = found.keys.size() < pair.state.keys_different;
+  // Who is still counting cannot be in sync yet, however well repair works.
+  const bool was_in_vain = pair.again_delay != Duration(0) && !closer && found.uncounted.empty();
+  return pair.again_delay = was_in_vain ? std::min(2 * pair.again_delay, options_.again_delay_max)
+                                        : options_.again_delay;
+}
+
+void RangeSweeps::note(Pair& pair, const ComparedRange& found, bool is_in_sync) {
   ++counters_.ranges_compared;
   counters_.ranges_different += found.different.empty() ? 0 : 1;
   counters_.leaves_different += found.different.size();
   counters_.keys_different += found.keys.size();
   counters_.bytes += found.bytes;
-  pair.state.leaves_different = found.different.size();
-  pair.state.keys_different = found.keys.size();
+  pair.state.leaves_different = is_in_sync ? 0 : found.different.size();
+  pair.state.keys_different = is_in_sync ? 0 : found.keys.size();
   Catching& catching = catching_up_[pair.state.peer];
   catching.keys += found.keys.size();
-  if (found.different.empty() && found.uncounted.empty()) {
+  if (is_in_sync) {
     note_in_sync(pair);
   } else if (pair.state.in_sync_since) {
     pair.state.in_sync_since.reset();
@@ -257,7 +269,7 @@ void RangeSweeps::hand_over(const std::shared_ptr<Sweep>& sweep) {
 // next comparison.
 void RangeSweeps::tell_missed(const std::shared_ptr<Sweep>& sweep) {
   const Pair& pair = pairs_[sweep->pair];
-  if (sweep->told == sweep->missed.size()) return finish(sweep->pair, pair.again_delay);
+  if (sweep->told == sweep->missed.size()) return finish(sweep->pair, sweep->wait);
   Bytes body;
   encode(sweep->missed[sweep->told++], body);
   counters_.bytes += body.size();

@@ -1,7 +1,7 @@
 // Compares the ranges of this shard with their other replicas, all the time: at once when a peer is
 // back, every few hours otherwise. What differs is brought to all replicas key by key (Repairer),
-// and then compared again, until nothing does: only that says that two replicas are in sync. A
-// comparison costs one small message if there is nothing to do.
+// and then compared again, until no difference lasts (lasting_differences.h): only that says that
+// two replicas are in sync. A comparison costs one small message if there is nothing to do.
 //
 // Of two replicas the first in ring order compares. What only the other one has a record of, it
 // tells back (missed_keys.h). A node that knows of writes that were missed compares, whichever of
@@ -21,6 +21,7 @@
 
 #include "base/random.h"
 #include "cluster/node/range_comparison.h"
+#include "cluster/repair/lasting_differences.h"
 #include "cluster/repair/missed_keys.h"
 #include "cluster/store/store_node.h"
 #include "transport/executor.h"
@@ -35,7 +36,7 @@ struct SweepOptions {
   /// one finds repaired what the first has found.
   Duration turn_time = std::chrono::milliseconds(700);
   /// How long repairs get before their range is compared again. Twice as long each time that this
-  /// has not brought the two closer: keys that are written all the time, or cannot be read.
+  /// has not brought the two closer: keys that cannot be read, for one.
   Duration again_delay = std::chrono::milliseconds(500);
   Duration again_delay_max = std::chrono::minutes(1);
   /// After writes were missed: for so long none, or repair would add to the overload. But no longer
@@ -59,10 +60,10 @@ struct SweepCounters {
 struct RangeSync {
   RangeToken range = 0;
   NodeId peer = 0;
-  /// Nothing has differed since; none: it did at the last look, or nobody has looked since the peer
-  /// came up.
+  /// None: the last look found more than writes under way, or nobody has looked since the peer came
+  /// up.
   std::optional<MonotonicTime> in_sync_since{};
-  std::uint64_t leaves_different = 0;  // when last compared
+  std::uint64_t leaves_different = 0;  // when last compared, unless in sync
   std::uint64_t keys_different = 0;
 };
 
@@ -104,14 +105,16 @@ class RangeSweeps {
     MonotonicTime due{};
     bool is_own = true;  // else it is the peer's to compare and to tell of, as a rule
     bool under_way = false;
-    Duration again_delay{};           // the last one; zero: nothing differed
-    bool alike_but_for_sums = false;  // the last time
+    bool is_outdated = false;  // what is under way began before writes may have been missed
+    Duration again_delay{};    // the last one; zero: nothing differed
+    LastingDifferences differences = {};
   };
   /// What differed, while it is handed over for repair.
   struct Sweep {
     std::size_t pair;
     ComparedRange found;
     std::vector<MissedRequest> missed;
+    Duration wait;  // from its end until the next comparison
     std::size_t handed_over = 0;
     std::size_t told = 0;  // of `missed`
   };
@@ -128,12 +131,14 @@ class RangeSweeps {
 
   void compare_all_with(NodeId peer, bool only_own);
   void forget_sync_with(NodeId peer);
+  static void forget_what_was_seen(Pair& pair);
   void arm();
   void run_due();
   void begin(std::size_t pair);
   void set_due(std::size_t pair, MonotonicTime at);
   void on_compared(std::size_t pair, Result<ComparedRange> found);
-  void note(Pair& pair, const ComparedRange& found);
+  void note(Pair& pair, const ComparedRange& found, bool is_in_sync);
+  Duration wait_after(Pair& pair, const ComparedRange& found, bool is_in_sync);
   void note_in_sync(Pair& pair);
   void hand_over(const std::shared_ptr<Sweep>& sweep);
   void tell_missed(const std::shared_ptr<Sweep>& sweep);

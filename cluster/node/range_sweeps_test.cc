@@ -38,6 +38,11 @@ class RangeSweepsTest : public ::testing::Test {
     for (const NodeId id : {1, 2, 3}) sum += w_.process(id).node().sweeps().counters().*which;
     return sum;
   }
+  std::size_t open(NodeId node) {
+    const RangeSweeps& sweeps = w_.process(node).node().sweeps();
+    return sweeps.pairs() - sweeps.in_sync();
+  }
+  bool all_in_sync() { return w_.joined() && open(1) + open(2) + open(3) == 0; }
 
   NodeWorld w_;
 
@@ -82,13 +87,8 @@ TEST_F(RangeSweepsTest, EachPairOfReplicasIsComparedByOneOfThem) {
 }
 
 TEST_F(RangeSweepsTest, InSyncIsSaidOnlyOfWhatWasCompared) {
-  const auto open = [&](NodeId node) {
-    const RangeSweeps& sweeps = w_.process(node).node().sweeps();
-    return sweeps.pairs() - sweeps.in_sync();
-  };
-  const auto all_in_sync = [&] { return open(1) + open(2) + open(3) == 0; };
   write(1, 50, "key ", 50);
-  ASSERT_TRUE(w_.world.run_until(all_in_sync, 20s));
+  ASSERT_TRUE(w_.world.run_until([&] { return all_in_sync(); }, 20s));
   w_.process(3).kill();
   ASSERT_TRUE(w_.world.run_until([&] { return open(1) > 0 && open(2) > 0; }, 10s));
   write(1, 51, "missed ", 40);
@@ -97,8 +97,45 @@ TEST_F(RangeSweepsTest, InSyncIsSaidOnlyOfWhatWasCompared) {
     EXPECT_EQ(range.state, range.peer == 3 ? "peer_down" : "in_sync");
   }
   w_.process(3).boot();
-  ASSERT_TRUE(w_.world.run_until([&] { return w_.joined() && all_in_sync(); }, 20s));
+  ASSERT_TRUE(w_.world.run_until([&] { return all_in_sync(); }, 20s));
   EXPECT_TRUE(all_equal());
+}
+
+// The third node hears of writes late, so no comparison finds a hot key alike there and at the
+// second.
+TEST_F(RangeSweepsTest, KeysThatAreWrittenAllTheTimeKeepNobodyOutOfSync) {
+  w_.world.set_link_options(1, 3, {.latency_min = 50ms, .latency_max = 50ms});
+  w_.process(3).kill();
+  write(1, 51, "missed ", 40);
+  w_.process(3).boot();
+  const auto client = w_.client_of(1);
+  const MonotonicTime limit = w_.world.now() + 20s;
+  while (!all_in_sync()) {
+    ASSERT_LT(w_.world.now(), limit);
+    for (int i = 0; i < 20; ++i) w_.put(*client, "hot " + std::to_string(i), nullptr);
+    w_.world.run_for(10ms);
+  }
+  w_.world.run_for(5s);
+  EXPECT_TRUE(all_equal());
+}
+
+// The comparisons have their answers, and wait for the disk while the peer goes away.
+TEST_F(RangeSweepsTest, WhatWasSeenBeforeAPeerWentAwaySaysNothing) {
+  storage::MemoryDiskOptions& disk = w_.process(1).disk().options();
+  w_.world.run_for(10s);
+  w_.process(3).kill();
+  w_.process(3).boot();
+  ASSERT_TRUE(w_.world.run_until([&] { return w_.joined(); }, 10s));
+  disk.sync_latency_min = disk.sync_latency_max = 4s;
+  const auto client = w_.client_of(1);
+  w_.put(*client, "key", nullptr);
+  w_.world.run_for(1s);
+  w_.process(3).kill();
+  disk.sync_latency_min = disk.sync_latency_max = 1ms;
+  w_.world.run_for(20s);
+  for (const RangeSync& range : w_.process(1).node().sweeps().ranges()) {
+    EXPECT_FALSE(range.peer == 3 && range.in_sync_since) << range.range;
+  }
 }
 
 TEST_F(RangeSweepsTest, APeerThatIsBackAtOnceIsComparedToo) {

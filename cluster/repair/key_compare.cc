@@ -83,7 +83,8 @@ void KeyComparison::compare(const Asked& asked, const KeyList& theirs) {
     const bool has_other = his != other.end() && (!has_own || mine->first.key == his->key);
     if (!has_own || !has_other || mine->first.record != his->record) {
       differences_.push_back({has_own ? mine->first.key : his->key, asked.span.tokens,
-                              has_own ? std::optional(*mine->second) : std::nullopt, has_other});
+                              has_own ? std::optional(*mine->second) : std::nullopt, has_other,
+                              has_own ? mine->first.record : 0, has_other ? his->record : 0});
     }
     if (has_own) ++mine;
     if (has_other) ++his;

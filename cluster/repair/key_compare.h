@@ -20,10 +20,11 @@ KeyList key_list_of(const RecordPage& page);
 /// A key that only one side has, or that has different records. One that cannot be read on a side
 /// counts as not there.
 struct KeyDifference {
-  std::uint64_t key = 0;           // key_word() of its name
-  Span tokens;                     // where it is
-  std::optional<RecordPlace> own;  // its name, if this side has it
-  bool theirs = false;             // the other side has it
+  std::uint64_t key = 0;                           // key_word() of its name
+  Span tokens;                                     // where it is
+  std::optional<RecordPlace> own;                  // its name, if this side has it
+  bool theirs = false;                             // the other side has it
+  std::uint64_t own_record = 0, their_record = 0;  // sum_word() of each, where there is one
 };
 
 class KeyComparison {

@@ -2,12 +2,10 @@
 // tombstone up to a ballot, the floor, because none of them holds anything older that could come
 // back. Pure: it takes what happened and returns the next step.
 //
-//   fence        all replicas promise a new ballot: below it nothing changes any more, except that
-//   a
-//                replica may learn what is chosen
-//   compare      the sums of this replica, as they were at one moment after the fence, with those
-//   of
-//                every other one: where they are equal, all hold the same
+//   fence        all replicas promise a new ballot: below it nothing changes any more, except
+//                that a replica may learn what is chosen
+//   compare      the sums of this replica, as they were at one moment after the fence, with
+//                those of every other one: where they are equal, all hold the same
 //   list         what every replica holds in the leaves that differ (convergence.h)
 //   repair       keys that are not settled, and list them again
 //   raise floor  all replicas make the fence's ballot their floor. Each drops its tombstones itself

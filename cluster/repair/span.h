@@ -26,6 +26,9 @@ struct Span {
   bool contains(const Span& other) const noexcept {
     return first <= other.first && other.last <= last;
   }
+  bool overlaps(const Span& other) const noexcept {
+    return first <= other.last && other.first <= last;
+  }
   bool divisible() const noexcept { return first < last; }
   /// Halves of a divisible span.
   Span lower() const noexcept { return {first, middle() - 1}; }

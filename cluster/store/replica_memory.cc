@@ -79,9 +79,8 @@ void Replica::drop_cached(Token token) {
 bool Replica::has_lost(const Arc& range) const {
   const std::vector<Span> spans = spans_of(range);
   return options_.memory_lost || std::ranges::any_of(options_.tokens_lost, [&](const Span& lost) {
-           return std::ranges::any_of(spans, [&lost](const Span& span) {
-             return span.first <= lost.last && lost.first <= span.last;
-           });
+           return std::ranges::any_of(spans,
+                                      [&lost](const Span& span) { return span.overlaps(lost); });
          });
 }
 
