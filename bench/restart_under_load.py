@@ -3,6 +3,7 @@
 
     bench/restart_under_load.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
+restart: after SIGTERM. replace: with an empty disk.
 Puts of 100 B come at a fixed rate; among a billion keys nearly each is a new one. A wait that is
 given up counts as its limit. Builds take turns, each time with a new cluster (`greyctl dev`).
 Prints a table in Markdown."""
@@ -17,8 +18,9 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import PATIENCE_S, cluster, command_line, compare  # noqa: E402
 
-Load = collections.namedtuple("Load", "keys per_second before_s wait_s")
-LOADS = [Load(20, 20_000, 3, 30), Load(1_000_000_000, 15_000, 45, 120)]
+Load = collections.namedtuple("Load", "button keys per_second before_s wait_s")
+LOADS = [Load("restart", 20, 20_000, 3, 30), Load("restart", 1_000_000_000, 15_000, 45, 120),
+         Load("replace", 20, 20_000, 3, 30), Load("replace", 1_000_000_000, 15_000, 45, 120)]
 
 
 def measure(greyctl, load):
@@ -33,7 +35,7 @@ def measure(greyctl, load):
         with subprocess.Popen(puts, stdout=subprocess.DEVNULL) as client:
             try:
                 time.sleep(load.before_s)
-                subprocess.run(command("dev", "--data-dir", directory, "restart", 3),
+                subprocess.run(command("dev", "--data-dir", directory, load.button, 3),
                                stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
                 began_s = time.monotonic()
                 waited = subprocess.run(command("repair", "status", "--wait", f"{load.wait_s}s"),
@@ -51,10 +53,10 @@ def measure(greyctl, load):
 
 def main():
     builds, round_count, loads = command_line(__doc__, LOADS)
-    print("| keys | puts a second |" + " s until in sync | failed |" * len(builds))
-    print("|---:|---:|" + "---:|---:|" * len(builds))
+    print("| node | keys | puts a second |" + " s until in sync | failed |" * len(builds))
+    print("|---|---:|---:|" + "---:|---:|" * len(builds))
     for load in loads:
-        print(f"| {load.keys:,} | {load.per_second:,} |",
+        print(f"| {load.button} | {load.keys:,} | {load.per_second:,} |",
               compare(measure, builds, round_count, load), "|", flush=True)
 
 
