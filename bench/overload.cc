@@ -79,6 +79,21 @@ double find_peak(OpenLoop& loop, const Shape& shape, double guess) {
   return best;
 }
 
+// The peak has moved meanwhile, and perhaps far: new keys get cheaper when their ranges become busy
+// (ADR 0033). A load that is carried out nearly whole is not the peak.
+double find_peak_near(OpenLoop& loop, const Shape& shape, double last) {
+  const auto goodput_at = [&](double load) {
+    std::this_thread::sleep_for(milliseconds(500));
+    return loop.run(load, 3, seconds(shape.phase_s)).goodput();
+  };
+  double load = last, best = goodput_at(load);
+  do {
+    load *= 1.25;
+    best = std::max(best, goodput_at(load));
+  } while (best > 0.9 * load);
+  return best;
+}
+
 // Half the peak from here on: the end of the first quarter of a second in which all of it is
 // carried out.
 double time_to_recover(OpenLoop& loop, double peak) {
@@ -116,16 +131,11 @@ int run(const Shape& shape) {
     if (guess < 1) must(fail(ErrorCode::no_quorum, "no put was carried out"));
     (void)generator.run(2 * guess, 1, seconds(2));  // what a put costs the generator
     std::this_thread::sleep_for(seconds(1));
-    const double found = find_peak(generator, shape, guess);
-    // The peak has moved meanwhile: a little less load may bring it, or a little more.
+    double found = find_peak(generator, shape, guess);
     const auto at_peak = [&] {
-      double best = 0;
-      for (const double part : {1.0, 1.25}) {
-        std::this_thread::sleep_for(milliseconds(500));
-        const Tally tally = generator.run(part * found, 3, seconds(shape.phase_s));
-        best = std::max(best, tally.goodput());
-      }
-      return best;
+      const double now = find_peak_near(generator, shape, found);
+      found = std::max(found, now);
+      return now;
     };
     double before = at_peak();
     for (int i = 0; i < shape.rounds; ++i) {

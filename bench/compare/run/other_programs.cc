@@ -53,9 +53,10 @@ Row run_overload(const std::string& folder, const RunOptions& options) {
           .targets = {{measure::share_of_peak, "grey", "", Bound::at_least, 0.85},
                       {measure::p99_us, "grey", "", Bound::at_most, deadline_us}}};
   options.progress("overload: overload_bench");
+  // The keys of all other rows. With new ones the peak triples in the middle of the rounds.
   const Result<json> found =
       figures_of({folder + "/overload_bench", "--json", "--rounds", std::to_string(options.rounds),
-                  "--seconds", seconds_of(options)});
+                  "--seconds", seconds_of(options), "--keys", std::to_string(options.keys)});
   if (!found) {
     row.problems.push_back(found.error().message());
     return row;
