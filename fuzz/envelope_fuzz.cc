@@ -4,7 +4,9 @@
 #include "base/check.h"
 #include "fuzz/byte_source.h"
 #include "protocol/frame_writer.h"
+#include "protocol/head_bytes.h"
 #include "protocol/messages.h"
+#include "protocol/testing/decoders_agree.h"
 #include "protocol/testing/session_pair.h"
 
 namespace {
@@ -60,8 +62,15 @@ void decode_all(ByteView envelope) {
   round_trip<Cancel>(envelope, whole);
   round_trip<GoAway>(envelope, whole);
   round_trip<ErrorMessage>(envelope, whole);
-  round_trip<RequestView>(envelope, with_body);
-  round_trip<ResponseView>(envelope, with_body);
+  const auto of_known_size = [&](const auto& message, char* to) {
+    Bytes encoded = with_body(message, to);
+    GREY_CHECK(encoded.size() == head_bytes(message) + message.body.size());
+    return encoded;
+  };
+  round_trip<RequestView>(envelope, of_known_size);
+  round_trip<ResponseView>(envelope, of_known_size);
+  GREY_CHECK(testing::decoders_agree<RequestView>(envelope, limits));
+  GREY_CHECK(testing::decoders_agree<ResponseView>(envelope, limits));
   round_trip<OnewayView>(envelope, with_body);
   round_trip<ChunkView>(envelope, [](const ChunkView& chunk, char* to) {
     return between(to, encode_head(chunk, chunk.data.size(), to)) + Bytes(chunk.data);

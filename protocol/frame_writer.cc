@@ -1,5 +1,6 @@
 #include "protocol/frame_writer.h"
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
@@ -31,12 +32,13 @@ void FrameWriter::set_keys(const DirectionKeys& keys) {
 
 void FrameWriter::write(SendBatch& out, std::uint16_t flags, std::int64_t unix_ns,
                         const EnvelopePieces& envelope) {
-  ++envelopes_;
   const std::size_t size = envelope.size();
-  const bool may_compress = threshold_ != 0 && size >= threshold_;
-  if (joins_ && !may_compress && size <= joined_payload_max - joint_bytes) {
-    return join(out, flags, unix_ns, envelope);
+  if (joins_ && size <= joined_bytes_max()) {
+    put(join(out, flags, unix_ns, size), envelope);
+    return;
   }
+  ++envelopes_;
+  const bool may_compress = threshold_ != 0 && size >= threshold_;
   finish(out);
   FrameHeader header{.flags = flags,
                      .message_id = next_message_id_++,
@@ -49,21 +51,32 @@ void FrameWriter::write(SendBatch& out, std::uint16_t flags, std::int64_t unix_n
   write_payload(out, header, {.head = compressed_, .body = {}});
 }
 
-void FrameWriter::join(SendBatch& out, std::uint16_t flags, std::int64_t unix_ns,
-                       const EnvelopePieces& envelope) {
-  const std::size_t added = joint_bytes + envelope.size();
-  if (open_bytes_ + added > header_bytes + joined_payload_max) finish(out);
-  if (open_bytes_ == 0) {
-    open_bytes_ = header_bytes;
-    encode_header({.flags = flag::joined,
-                   .message_id = next_message_id_++,
-                   .timestamp_ns = static_cast<std::uint64_t>(unix_ns)},
-                  out.extend(header_bytes));
+std::size_t FrameWriter::joined_bytes_max() const noexcept {
+  if (!joins_) return 0;
+  constexpr std::size_t fits = joined_payload_max - joint_bytes;
+  return threshold_ == 0 ? fits : std::min<std::size_t>(fits, threshold_ - 1);
+}
+
+char* FrameWriter::join(SendBatch& out, std::uint16_t flags, std::int64_t unix_ns,
+                        std::size_t envelope_bytes) {
+  ++envelopes_;
+  const std::size_t added = joint_bytes + envelope_bytes;
+  if (open_bytes_ == 0 || open_bytes_ + added > header_bytes + joined_payload_max) {
+    begin_joined(out, unix_ns);
   }
-  char* const begin = out.extend(added);
-  encode_joint(flags, envelope.size(), begin);
-  put(begin + joint_bytes, envelope);
   open_bytes_ += added;
+  char* const joint = out.extend(added);
+  encode_joint(flags, envelope_bytes, joint);
+  return joint + joint_bytes;
+}
+
+void FrameWriter::begin_joined(SendBatch& out, std::int64_t unix_ns) {
+  finish(out);
+  open_bytes_ = header_bytes;
+  encode_header({.flags = flag::joined,
+                 .message_id = next_message_id_++,
+                 .timestamp_ns = static_cast<std::uint64_t>(unix_ns)},
+                out.extend(header_bytes));
 }
 
 void FrameWriter::finish(SendBatch& out) {

@@ -41,6 +41,11 @@ class FrameWriter {
   /// for others: `out` is to be written to by nobody else, and sent after finish().
   void write(SendBatch& out, std::uint16_t flags, std::int64_t unix_ns,
              const EnvelopePieces& envelope);
+  /// Envelopes up to this size are joined; 0: none.
+  std::size_t joined_bytes_max() const noexcept;
+  /// The same as write() for one of those, but the caller writes it: all `envelope_bytes` at the
+  /// place that is returned, before `out` is used again.
+  char* join(SendBatch& out, std::uint16_t flags, std::int64_t unix_ns, std::size_t envelope_bytes);
   /// Completes the frame that is still open, if any.
   void finish(SendBatch& out);
 
@@ -49,8 +54,7 @@ class FrameWriter {
   std::uint64_t frames_compressed() const noexcept { return frames_compressed_; }
 
  private:
-  void join(SendBatch& out, std::uint16_t flags, std::int64_t unix_ns,
-            const EnvelopePieces& envelope);
+  [[gnu::noinline]] void begin_joined(SendBatch& out, std::int64_t unix_ns);
   bool try_compress(const EnvelopePieces& envelope);
   void write_payload(SendBatch& out, const FrameHeader& header, const EnvelopePieces& payload);
   void write_plain(SendBatch& out, const FrameHeader& header, const EnvelopePieces& envelope);

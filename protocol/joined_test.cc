@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "protocol/frame_writer.h"
+#include "protocol/head_bytes.h"
 #include "protocol/msgpack_writer.h"
 #include "protocol/testing/session_pair.h"
 
@@ -71,6 +72,47 @@ TEST_P(Joined, APeerThatDoesNotKnowThemGetsAFrameForEach) {
   SessionPair mixed(config(SessionRole::initiator), older);
   mixed.handshake();
   EXPECT_EQ(frames_of(mixed, {10, 20, 30}), 3u);
+}
+
+// Small ones are encoded in the output and others beside it. What each way must heed changes at
+// some size: the chunks' threshold, that of compression, the frame, the window, the reply's room.
+TEST_P(Joined, RequestsAndResponsesOfEverySizeKeepToTheLimits) {
+  constexpr std::uint32_t reply_bytes_max = 3000;
+  for (const int limited : {0, 1, 2, 3}) {
+    SessionConfig asking = config(SessionRole::initiator), asked = config(SessionRole::acceptor);
+    if (limited == 1) asking.lanes[1].chunk_threshold_bytes = 1024;
+    if (limited == 2) asked.lanes[1].credit_bytes = 4096;
+    if (limited == 3) asking.compress_threshold_bytes = 700;
+    SessionPair two(asking, asked);
+    two.handshake();
+    for (std::size_t size = 0; size < 4200; ++size) {
+      SCOPED_TRACE(::testing::Message() << "limit " << limited << ", size " << size);
+      const Bytes body = bin_body(size);
+      const Body split{.head = ByteView(body).substr(0, body.size() - size),
+                       .value = SharedBytes(Bytes(size, 'x'))};
+      const std::uint64_t compressed = two.initiator.session.stats().frames_compressed;
+      ASSERT_TRUE(
+          two.initiator.session.send_request({.reply_bytes_max = reply_bytes_max}, split, two.at));
+      two.run();
+      const ReceivedRequest request = two.acceptor.events.requests.at(size);
+      ASSERT_EQ(request.body, body);
+      const std::uint64_t bytes = request.token.credit_bytes + request.token.admitted_bytes;
+      ASSERT_EQ(request.chunked, (limited == 1 && bytes > 1024) || (limited == 2 && bytes > 2048));
+      ASSERT_EQ(two.initiator.session.stats().frames_compressed > compressed,
+                limited == 3 && bytes >= 700);
+
+      const bool fits = head_bytes(ResponseView{.request_id = request.request_id}) + body.size() <=
+                        reply_bytes_max;
+      const Status answered =
+          two.acceptor.session.send_response(request.reply_to, {}, split, two.at);
+      ASSERT_EQ(answered.has_value(), fits);
+      two.acceptor.session.release(request.token, two.at);
+      two.run();
+      const ReceivedResponse& response = two.initiator.events.responses.at(size);
+      ASSERT_EQ(response.code, fits ? ErrorCode::ok : ErrorCode::reply_too_large);
+      ASSERT_EQ(response.body, fits ? body : "\xc0");
+    }
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(PlainAndEncrypted, Joined,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/endian.h"
+#include "protocol/head_bytes.h"
 #include "protocol/msgpack_writer.h"
 
 namespace grey::protocol {
@@ -88,12 +89,17 @@ constexpr std::size_t uint_bytes(std::uint64_t v) noexcept {
   return v < 0x80 ? 1 : v <= 0xff ? 2 : v <= 0xffff ? 3 : v <= 0xffffffff ? 5 : 9;
 }
 
+constexpr std::size_t halves_bytes = 2 + 16;
+
 char* put_halves(char* to, std::uint64_t high, std::uint64_t low) noexcept {
   to = msgpack::put_bin_header(to, 16);
   store_be(to, high);
   store_be(to + 8, low);
   return to + 16;
 }
+
+constexpr std::size_t kind_bytes = 2;  // with the array's header
+static_assert(static_cast<unsigned>(Kind::chunk) < 0x80);
 
 char* put_kind(char* to, std::uint32_t count, Kind kind) noexcept {
   return msgpack::put_uint(msgpack::put_array_header(to, count), static_cast<std::uint64_t>(kind));
@@ -103,14 +109,28 @@ char* put_cut(char* to, std::string_view text, std::size_t size_max) noexcept {
   return msgpack::put_str(to, text.substr(0, size_max));
 }
 
+constexpr std::size_t cut_bytes(std::string_view text, std::size_t size_max) noexcept {
+  const std::size_t size = std::min(text.size(), size_max);
+  return size + (size < 32 ? 1 : size <= 0xff ? 2 : 3);
+}
+
+bool baggage_fits(const TraceContext& trace) noexcept {
+  return !trace.baggage.empty() && trace.baggage.size() <= limit::baggage_bytes;
+}
+
+std::size_t trace_bytes(const TraceContext& trace) noexcept {
+  if (!trace) return 1;
+  return 1 + halves_bytes + uint_bytes(trace.span_id) + uint_bytes(trace.parent_span_id) +
+         (baggage_fits(trace) ? trace.baggage.size() : 1);
+}
+
 char* put_trace(char* to, const TraceContext& trace) noexcept {
   if (!trace) return msgpack::put_nil(to);
   to = msgpack::put_array_header(to, 4);
   to = put_halves(to, trace.trace_id_high, trace.trace_id_low);
   to = msgpack::put_uint(to, trace.span_id);
   to = msgpack::put_uint(to, trace.parent_span_id);
-  const bool fits = !trace.baggage.empty() && trace.baggage.size() <= limit::baggage_bytes;
-  return fits ? msgpack::put_raw(to, trace.baggage) : msgpack::put_map_header(to, 0);
+  return baggage_fits(trace) ? msgpack::put_raw(to, trace.baggage) : msgpack::put_map_header(to, 0);
 }
 
 char* put_code(char* to, ErrorCode code) noexcept {
@@ -286,9 +306,21 @@ char* encode_head(const RequestView& request, char* to) noexcept {
 }
 
 std::size_t request_deadline_offset(std::uint64_t request_id, std::uint32_t method) noexcept {
-  constexpr std::size_t begin = 2;  // the array's header and the kind
-  static_assert(static_cast<unsigned>(Kind::request) < 0x80);
-  return begin + uint_bytes(request_id) + uint_bytes(method) + 1;  // past the tag
+  return kind_bytes + uint_bytes(request_id) + uint_bytes(method) + 1;  // past the tag
+}
+
+std::size_t head_bytes(const RequestView& request) noexcept {
+  const OperationId& operation = request.idempotency;
+  return request_deadline_offset(request.request_id, request.method) + sizeof request.deadline_ms +
+         uint_bytes(request.reply_bytes_max) + cut_bytes(request.tenant, limit::tenant_bytes) +
+         trace_bytes(request.trace) +
+         (operation ? 1 + halves_bytes + uint_bytes(operation.sequence) : 1);
+}
+
+std::size_t head_bytes(const ResponseView& response) noexcept {
+  return kind_bytes + uint_bytes(response.request_id) +
+         uint_bytes(static_cast<std::uint16_t>(response.code)) +
+         cut_bytes(response.detail, limit::detail_bytes) + uint_bytes(response.retry_after_ms);
 }
 
 char* encode_head(const ResponseView& response, char* to) noexcept {

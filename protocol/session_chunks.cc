@@ -157,10 +157,10 @@ void Session::Core::complete_in_stream(InStream stream, std::uint16_t flags, Ins
 
 // The peer has answered, and this side had no room for what it said.
 void Session::Core::complete_discarded(const InStream& stream) {
-  const OutstandingRequest* request = requests_.find(stream.request_id);
+  OutstandingRequest* request = requests_.find(stream.request_id);
   GREY_CHECK(request != nullptr);
   const std::uint64_t context = request->context;
-  forget_request(stream.request_id);
+  forget_request(*request);
   events_.response({.request_id = stream.request_id,
                     .code = ErrorCode::outcome_unknown,
                     .detail = "no memory was left for the answer",

@@ -28,11 +28,11 @@ class Session::Core {
   MonotonicTime next_deadline() const noexcept;
   bool has_output() const noexcept;
   void take_output(SendBatch& batch, const Instant& at);
-  Result<std::uint64_t> send_request(const RequestOptions& options, const Body& body,
-                                     const Instant& at);
+  [[gnu::flatten]] Result<std::uint64_t> send_request(const RequestOptions& options,
+                                                      const Body& body, const Instant& at);
   Status send_oneway(const OnewayOptions& options, const Body& body, Instant at);
-  Status send_response(ReplyTo to, const ResponseOptions& options, const Body& body,
-                       const Instant& at);
+  [[gnu::flatten]] Status send_response(ReplyTo to, const ResponseOptions& options,
+                                        const Body& body, const Instant& at);
   CancelResult send_cancel(std::uint64_t request_id, ErrorCode code, Instant at);
   Status ping(std::uint64_t nonce, Instant at);
   void goaway(ErrorCode code, std::string_view detail, Instant at);
@@ -82,9 +82,9 @@ class Session::Core {
   };
 
   // session.cc: the end, and what leaves.
-  void end(const Error& error, bool tell_peer, Instant at);
+  [[gnu::cold, gnu::noinline]] void end(const Error& error, bool tell_peer, Instant at);
   void close(const Error& error, bool tell_peer, Instant at);
-  void fail_with(ErrorCode code, std::string detail, Instant at);
+  [[gnu::cold, gnu::noinline]] void fail_with(ErrorCode code, std::string detail, Instant at);
   void pump(Instant at);
   bool drain_queue(Instant at);
   void write(Instant at, const EnvelopePieces& envelope, std::uint16_t flags = 0);
@@ -94,7 +94,8 @@ class Session::Core {
   }
 
   // session_handshake.cc
-  void on_handshake_frame(ByteView frame, ByteView envelope, Kind kind, Instant at);
+  [[gnu::noinline]] void on_handshake_frame(ByteView frame, ByteView envelope, Kind kind,
+                                            Instant at);
   void on_hello(ByteView frame, ByteView envelope, Instant at);
   void on_hello_ack(ByteView frame, ByteView envelope, Instant at);
   void use_keys(ByteView hello_frame, ByteView hello_ack_frame);
@@ -104,16 +105,16 @@ class Session::Core {
 
   // session_receive.cc
   void on_frame(ByteView frame, Instant at);
-  void on_joined(ByteView payload, Instant at);
+  [[gnu::flatten]] void on_joined(ByteView payload, Instant at);
   void on_envelope(ByteView frame, ByteView envelope, std::uint16_t flags, Instant at);
-  void on_control(Kind kind, ByteView envelope, Instant at);
+  [[gnu::noinline]] void on_control(Kind kind, ByteView envelope, Instant at);
   void on_ping(const Ping& ping, Instant at);
   void on_pong(const Ping& pong, Instant at);
   void on_credit(const Credit& credit, Instant at);
   void on_cancel(const Cancel& cancel, Instant at);
   void on_peer_error(ByteView envelope, Instant at);
   void on_request(ByteView envelope, std::uint16_t flags, Instant at);
-  void on_oneway(ByteView envelope, std::uint16_t flags, Instant at);
+  [[gnu::noinline]] void on_oneway(ByteView envelope, std::uint16_t flags, Instant at);
   void on_response(ByteView envelope, Instant at);
   void deliver_request(const RequestView& request, CreditToken token, const SharedBytes& chunked,
                        Instant at);
@@ -122,19 +123,36 @@ class Session::Core {
   bool take_credit(std::size_t bytes, Instant at);
   void return_credit(std::uint64_t bytes, Instant at);
   void grant_if_due(Instant at);
+  [[gnu::noinline]] void grant(Instant at);
   void notify_send_possible();
 
   // session_send.cc
-  Error why_not_ready() const;
+  [[gnu::cold, gnu::noinline]] Error why_not_ready() const;
   std::size_t single_frame_max(bool needs_credit) const noexcept;
+  bool may_send_now(std::size_t bytes, bool priority) const noexcept {
+    return !queue_.is_behind(priority) && send_window_.can_send(bytes);
+  }
+  bool may_answer_with(ReplyTo to, std::size_t bytes) const noexcept {
+    return bytes <= reply_bytes_allowed(to.reply_bytes_max) &&
+           bytes <= peer_.hello.message_bytes_max;
+  }
+  template <typename Head>
+  void write_in_place(const Head& head, const Body& body, std::uint16_t flags,
+                      std::size_t envelope_bytes, const Instant& at);
+  [[gnu::noinline]] Result<std::uint64_t> submit_request(std::uint64_t id,
+                                                         const RequestOptions& options,
+                                                         const Body& body, const Instant& at);
+  [[gnu::noinline]] Status submit_response(ReplyTo to, const ResponseOptions& options,
+                                           const Body& body, const Instant& at);
   Status submit(const Outgoing& message, Instant at);
   Status enqueue(const Outgoing& message);
-  void respond_now(std::uint64_t request_id, ErrorCode code, std::uint32_t retry_after_ms,
-                   Instant at);
-  void forget_request(std::uint64_t request_id);
+  [[gnu::noinline]] void respond_now(std::uint64_t request_id, ErrorCode code,
+                                     std::uint32_t retry_after_ms, Instant at);
+  void forget_request(OutstandingRequest& request);
+  [[gnu::noinline]] void drop_streams_of(std::uint64_t request_id);
 
   // session_chunks.cc
-  void on_chunk(ByteView envelope, std::uint16_t flags, Instant at);
+  [[gnu::noinline]] void on_chunk(ByteView envelope, std::uint16_t flags, Instant at);
   bool begin_in_stream(const ChunkView& chunk, Instant at);
   void refuse_stream(const ChunkView& chunk, ErrorCode code, Instant at);
   void keep_refused_credit(std::uint64_t bytes, Instant at);
@@ -163,6 +181,7 @@ class Session::Core {
   PayloadOpener opener_;
   FrameWriter writer_;
   SendBatch out_;
+  std::size_t in_place_bytes_max_ = 0;  // of envelopes that are encoded right in out_
 
   flowcontrol::SendWindow send_window_;
   flowcontrol::ReceiveWindow receive_window_{{1, 1}};

@@ -111,6 +111,7 @@ void Session::Core::establish() {
   rules_.flags_missing = ErrorCode::unknown_flags;
   handshake_deadline_ = never;
   if ((peer_.hello.features & feature::joined) != 0) writer_.join_envelopes();
+  in_place_bytes_max_ = std::min(writer_.joined_bytes_max(), single_frame_max(true));
   events_.established(peer_);
 }
 

@@ -3,8 +3,25 @@
 
 #include "base/check.h"
 #include "protocol/session_core.h"
+#include "protocol/usual_envelope.h"
 
 namespace grey::protocol {
+namespace {
+
+template <typename View>
+[[gnu::noinline]] ErrorCode decode_unusual(ByteView envelope, const msgpack::Limits& limits,
+                                           View& out) noexcept {
+  return decode(envelope, limits, out);
+}
+
+template <typename View>
+ErrorCode decode_any(ByteView envelope, const msgpack::Limits& limits, View& out) noexcept {
+  if (decode_usual(envelope, limits, out)) [[likely]]
+    return ErrorCode::ok;
+  return decode_unusual(envelope, limits, out);
+}
+
+}  // namespace
 
 void Session::Core::receive(ByteView bytes, Instant at) {
   if (state_ == State::over || bytes.empty()) return;
@@ -170,7 +187,7 @@ void Session::Core::on_peer_error(ByteView envelope, Instant at) {
 void Session::Core::on_request(ByteView envelope, std::uint16_t flags, Instant at) {
   if (!take_credit(envelope.size(), at)) return;
   RequestView request;
-  const ErrorCode bad = decode(envelope, config_.envelope, request);
+  const ErrorCode bad = decode_any(envelope, config_.envelope, request);
   if (bad != ErrorCode::ok) return fail_with(bad, {}, at);
   request.priority = (flags & flag::priority) != 0;
   if (((flags & flag::idempotent) != 0) != static_cast<bool>(request.idempotency)) {
@@ -200,7 +217,7 @@ void Session::Core::on_oneway(ByteView envelope, std::uint16_t flags, Instant at
 
 void Session::Core::on_response(ByteView envelope, Instant at) {
   ResponseView response;
-  const ErrorCode bad = decode(envelope, config_.envelope, response);
+  const ErrorCode bad = decode_any(envelope, config_.envelope, response);
   if (bad != ErrorCode::ok) return fail_with(bad, {}, at);
   deliver_response(response, envelope.size(), {}, at);
 }
@@ -215,21 +232,22 @@ void Session::Core::deliver_response(const ResponseView& response, std::size_t e
     return fail_with(ErrorCode::credit_violation, "a reply larger than was allowed", at);
   }
   const std::uint64_t context = request->context;
-  forget_request(response.request_id);
+  forget_request(*request);
   events_.response(response, context, chunked);
 }
 
 // The request is over: so are chunks of it that have not left, and of a reply that was given up.
-void Session::Core::forget_request(std::uint64_t request_id) {
-  if (!out_streams_.empty()) {
-    if (OutStream* stream = out_streams_.find(Kind::request, request_id)) {
-      out_streams_.remove(*stream);
-    }
+void Session::Core::forget_request(OutstandingRequest& request) {
+  const std::uint64_t id = request.id;
+  requests_.erase(request);
+  if (!out_streams_.empty() || in_streams_.size() != 0) drop_streams_of(id);
+}
+
+void Session::Core::drop_streams_of(std::uint64_t request_id) {
+  if (OutStream* stream = out_streams_.find(Kind::request, request_id)) {
+    out_streams_.remove(*stream);
   }
-  if (in_streams_.size() != 0) {
-    if (InStream* stream = in_streams_.find(Kind::response, request_id)) drop_in_stream(*stream);
-  }
-  if (OutstandingRequest* request = requests_.find(request_id)) requests_.erase(*request);
+  if (InStream* stream = in_streams_.find(Kind::response, request_id)) drop_in_stream(*stream);
 }
 
 bool Session::Core::take_credit(std::size_t bytes, Instant at) {
@@ -244,7 +262,10 @@ void Session::Core::return_credit(std::uint64_t bytes, Instant at) {
 }
 
 void Session::Core::grant_if_due(Instant at) {
-  if (credit_on_hold_ || !receive_window_.grant_due()) return;
+  if (!credit_on_hold_ && receive_window_.grant_due()) grant(at);
+}
+
+void Session::Core::grant(Instant at) {
   const flowcontrol::Credit totals = receive_window_.grant();
   char envelope[limit::envelope_head_bytes];
   write(at, envelope, encode(Credit{totals.bytes, totals.messages}, envelope));

@@ -1,8 +1,10 @@
-// What leaves: messages are encoded on the stack and, when nothing is ahead of them and credit
-// permits, written into the output at once.
+// What leaves. A small request or response that nothing holds back is encoded right in the output.
+// All else is encoded on the stack and submitted: written at once, queued, or cut into chunks.
 #include <string>
 
 #include "base/check.h"
+#include "protocol/head_bytes.h"
+#include "protocol/msgpack_writer.h"
 #include "protocol/session_core.h"
 
 namespace grey::protocol {
@@ -19,7 +21,42 @@ EnvelopePieces pieces_of(const char* head, const char* head_end, const Body& bod
   return pieces;
 }
 
+RequestView head_of(std::uint64_t id, const RequestOptions& options, MonotonicTime now) {
+  return {.request_id = id,
+          .method = options.method,
+          .deadline_ms = remaining_ms(options.deadline, now),
+          .reply_bytes_max = options.reply_bytes_max,
+          .tenant = options.tenant,
+          .trace = options.trace,
+          .idempotency = options.idempotency};
+}
+
+ResponseView head_of(std::uint64_t id, const ResponseOptions& options) {
+  return {.request_id = id,
+          .code = options.code,
+          .detail = options.detail,
+          .retry_after_ms = options.retry_after_ms};
+}
+
+std::uint16_t flags_of(const RequestOptions& options) {
+  return (options.priority ? flag::priority : 0) | (options.idempotency ? flag::idempotent : 0);
+}
+
+std::uint16_t flags_of(const ResponseOptions& options) {
+  return options.priority ? flag::priority : 0;
+}
+
 }  // namespace
+
+template <typename Head>
+void Session::Core::write_in_place(const Head& head, const Body& body, std::uint16_t flags,
+                                   std::size_t envelope_bytes, const Instant& at) {
+  char* const begin = writer_.join(out_, flags, at.unix_ns, envelope_bytes);
+  char* to = encode_head(head, begin);
+  to = body.is_nil() ? msgpack::put_nil(to)
+                     : msgpack::put_raw(msgpack::put_raw(to, body.head), body.value.view());
+  GREY_CHECK(to == begin + envelope_bytes);
+}
 
 // Nothing can be sent unless the session is open.
 Error Session::Core::why_not_ready() const {
@@ -45,9 +82,7 @@ Status Session::Core::submit(const Outgoing& message, Instant at) {
                                                 " bytes, this has " + std::to_string(size));
   }
   if (message.needs_credit()) {
-    if (queue_.is_behind(message.is_priority()) || !send_window_.can_send(size)) {
-      return enqueue(message);
-    }
+    if (!may_send_now(size, message.is_priority())) return enqueue(message);
     send_window_.consume(size);
   }
   write(at, message.pieces, message.flags);
@@ -74,22 +109,27 @@ Result<std::uint64_t> Session::Core::send_request(const RequestOptions& options,
     send_refused_ = true;
     return fail(ErrorCode::overloaded, "too many requests are outstanding on this connection");
   }
-  const std::uint64_t id = requests_.insert(options.context, options.reply_bytes_max).id;
+  OutstandingRequest& request = requests_.insert(options.context, options.reply_bytes_max);
+  const RequestView head = head_of(request.id, options, at.now);
+  const std::size_t size = head_bytes(head) + body.size();
+  if (size > in_place_bytes_max_ || !may_send_now(size, options.priority)) {
+    return submit_request(request.id, options, body, at);
+  }
+  send_window_.consume(size);
+  request.sent = true;
+  write_in_place(head, body, flags_of(options), size, at);
+  return head.request_id;
+}
+
+Result<std::uint64_t> Session::Core::submit_request(std::uint64_t id, const RequestOptions& options,
+                                                    const Body& body, const Instant& at) {
   char head[limit::envelope_head_bytes];
-  const char* const head_end = encode_head({.request_id = id,
-                                            .method = options.method,
-                                            .deadline_ms = remaining_ms(options.deadline, at.now),
-                                            .reply_bytes_max = options.reply_bytes_max,
-                                            .tenant = options.tenant,
-                                            .trace = options.trace,
-                                            .idempotency = options.idempotency},
-                                           head);
+  const char* const head_end = encode_head(head_of(id, options, at.now), head);
   Outgoing message{.kind = Kind::request,
                    .request_id = id,
+                   .flags = flags_of(options),
                    .deadline = options.deadline,
                    .pieces = pieces_of(head, head_end, body)};
-  if (options.priority) message.flags |= flag::priority;
-  if (options.idempotency) message.flags |= flag::idempotent;
   message.deadline_offset = request_deadline_offset(id, options.method);
   const std::uint64_t written_before = writer_.envelopes();
   Status submitted = submit(message, at);
@@ -117,21 +157,28 @@ Status Session::Core::send_response(ReplyTo to, const ResponseOptions& options, 
   if (state_ != State::open) return std::unexpected(why_not_ready());
   GREY_CHECK(requests_unanswered_ > 0);
   --requests_unanswered_;
+  const ResponseView head = head_of(to.request_id, options);
+  const std::size_t size = head_bytes(head) + body.size();
+  if (size > in_place_bytes_max_ || !may_answer_with(to, size)) {
+    return submit_response(to, options, body, at);
+  }
+  write_in_place(head, body, flags_of(options), size, at);
+  return {};
+}
+
+Status Session::Core::submit_response(ReplyTo to, const ResponseOptions& options, const Body& body,
+                                      const Instant& at) {
   char head[limit::envelope_head_bytes];
-  const char* const head_end = encode_head({.request_id = to.request_id,
-                                            .code = options.code,
-                                            .detail = options.detail,
-                                            .retry_after_ms = options.retry_after_ms},
-                                           head);
-  Outgoing message{.kind = Kind::response,
-                   .request_id = to.request_id,
-                   .pieces = pieces_of(head, head_end, body)};
+  const char* const head_end = encode_head(head_of(to.request_id, options), head);
+  const Outgoing message{.kind = Kind::response,
+                         .request_id = to.request_id,
+                         .flags = flags_of(options),
+                         .pieces = pieces_of(head, head_end, body)};
   const std::size_t size = message.pieces.size();
-  if (size > reply_bytes_allowed(to.reply_bytes_max) || size > peer_.hello.message_bytes_max) {
+  if (!may_answer_with(to, size)) {
     respond_now(to.request_id, ErrorCode::reply_too_large, 0, at);
     return fail(ErrorCode::reply_too_large, std::to_string(size) + " bytes");
   }
-  if (options.priority) message.flags |= flag::priority;
   return submit(message, at);
 }
 
@@ -150,7 +197,7 @@ CancelResult Session::Core::send_cancel(std::uint64_t request_id, ErrorCode code
   if (state_ != State::open || request == nullptr) return CancelResult::not_outstanding;
   if (!request->sent) {
     queue_.remove_request(request_id);
-    forget_request(request_id);
+    forget_request(*request);
     return CancelResult::unsent;
   }
   if (request->cancelled) return CancelResult::sent;
