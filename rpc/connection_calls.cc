@@ -63,19 +63,7 @@ CallId ConnectionCore::turn_away(CallSink& sink, std::uint64_t cookie,
 
 void ConnectionCore::submit(PendingCall& call, const CallOptions& options, MonotonicTime deadline,
                             const protocol::Body& body) {
-  if (state_ != State::open) {
-    WaitingCall waiting{
-        call.id,          options,   Bytes(options.tenant), Bytes(options.trace.baggage),
-        Bytes(body.head), body.value};
-    if (waiting_.size() >= waiting_max_ || waiting_bytes_ + waiting.size() > waiting_bytes_max_) {
-      return end_call(call, {ErrorCode::overloaded, "too many calls wait for the connection"},
-                      false);
-    }
-    waiting.options.deadline = deadline;
-    waiting_bytes_ += waiting.size();
-    waiting_.push_back(std::move(waiting));
-    return;
-  }
+  if (state_ != State::open) return keep_for_handshake(call, options, deadline, body);
   Result<std::uint64_t> sent = session_.send_request({.method = options.method,
                                                       .deadline = deadline,
                                                       .reply_bytes_max = options.reply_bytes_max,
@@ -88,6 +76,19 @@ void ConnectionCore::submit(PendingCall& call, const CallOptions& options, Monot
   if (!sent) return end_call(call, std::move(sent.error()), false);
   call.request_id = *sent;
   post_turn();
+}
+
+void ConnectionCore::keep_for_handshake(PendingCall& call, const CallOptions& options,
+                                        MonotonicTime deadline, const protocol::Body& body) {
+  WaitingCall waiting{
+      call.id,          options,   Bytes(options.tenant), Bytes(options.trace.baggage),
+      Bytes(body.head), body.value};
+  if (waiting_.size() >= waiting_max_ || waiting_bytes_ + waiting.size() > waiting_bytes_max_) {
+    return end_call(call, {ErrorCode::overloaded, "too many calls wait for the connection"}, false);
+  }
+  waiting.options.deadline = deadline;
+  waiting_bytes_ += waiting.size();
+  waiting_.push_back(std::move(waiting));
 }
 
 void ConnectionCore::submit_waiting() {

@@ -122,9 +122,11 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   // connection_calls.cc
   void submit(PendingCall& call, const CallOptions& options, MonotonicTime deadline,
               const protocol::Body& body);
+  [[gnu::cold]] void keep_for_handshake(PendingCall& call, const CallOptions& options,
+                                        MonotonicTime deadline, const protocol::Body& body);
   CallId turn_away(CallSink& sink, std::uint64_t cookie, const breaker::Permit& permit);
   bool withdraw(const PendingCall& call, ErrorCode why);
-  void end_call(PendingCall& call, Error error, bool sent);
+  [[gnu::cold]] void end_call(PendingCall& call, Error error, bool sent);
   void submit_waiting();
   void complete_ended();
   void complete(PendingCall& call, const Reply& reply);
@@ -138,7 +140,12 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void end_all_calls();
 
   // connection_requests.cc
-  void finish_request(std::uint32_t slot, flowcontrol::Reservation rest);
+  /// Both reserve what they need in the request. Null, or what is missing.
+  const char* admit_request(PeerRequest& request);
+  const char* admit_answer(PeerRequest& request, std::uint64_t body_bytes);
+  protocol::ResponseOptions overloaded(const char* missing) const noexcept;
+  [[gnu::cold]] Status refuse_answer(protocol::ReplyTo to, const char* missing);
+  void finish_request(std::uint32_t slot);
   void refuse_request(protocol::ReplyTo to, protocol::CreditToken token,
                       const protocol::ResponseOptions& options);
   /// Room in a pool, for work of the peer; true without a budget.
@@ -149,6 +156,9 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void end_all_requests();
   std::uint64_t unread_output_bytes() const noexcept {
     return session_.unread_output_bytes() + in_flight_bytes_;
+  }
+  bool are_answers_read() const noexcept {
+    return unread_output_bytes() <= options_.output_bytes_max;
   }
 
   transport::Executor& executor_;

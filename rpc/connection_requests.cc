@@ -11,6 +11,9 @@ namespace {
 // so however many do not read, something is left for those who do. (Dynamic thresholds of shared
 // buffers: Choudhury and Hahne, 1998.)
 constexpr std::uint64_t left_per_unread_byte = 8;
+
+constexpr const char* answers_are_not_read = "answers are not read";
+constexpr const char* no_room_for_answer = "no memory is left for the answer";
 }  // namespace
 
 void ConnectionCore::request(const protocol::RequestView& request, protocol::ReplyTo reply_to,
@@ -21,28 +24,11 @@ void ConnectionCore::request(const protocol::RequestView& request, protocol::Rep
   if (request.deadline_ms == 0) {
     return refuse_request(reply_to, token, {.code = ErrorCode::deadline_exceeded});
   }
-  // An outcome always fits: a write that was carried out must never be told to be repeated.
-  const std::uint64_t wanted =
-      std::max<std::uint64_t>(std::min(request.reply_bytes_max, options_.answer_reserve_bytes),
-                              protocol::limit::reply_bytes_min);
-  flowcontrol::Reservation answer_room;
-  flowcontrol::Reservation work_room;
-  const char* missing = nullptr;
-  if (unread_output_bytes() > options_.output_bytes_max) {
-    missing = "answers are not read";
-  } else if (!reserve(answer_room, flowcontrol::Pool::egress, wanted)) {
-    missing = "no memory is left for the answer";
-  } else if (!reserve(work_room, flowcontrol::Pool::state, options_.request_reserve_bytes)) {
-    missing = "too many requests are under way";
+  const std::uint32_t slot = requests_.insert(reply_to, token);
+  if (const char* missing = admit_request(requests_.at(slot))) {
+    requests_.erase(slot);
+    return refuse_request(reply_to, token, overloaded(missing));
   }
-  if (missing != nullptr) {
-    return refuse_request(reply_to, token,
-                          {.code = ErrorCode::overloaded,
-                           .detail = missing,
-                           .retry_after_ms = options_.overloaded_retry_after_ms});
-  }
-  const std::uint32_t slot =
-      requests_.insert(reply_to, token, std::move(answer_room), std::move(work_room));
   const Duration allowed = std::min<Duration>(std::chrono::milliseconds(request.deadline_ms),
                                               options_.request_timeout_max);
   handler_->on_request({.method = request.method,
@@ -56,6 +42,36 @@ void ConnectionCore::request(const protocol::RequestView& request, protocol::Rep
                         .chunked = chunked,
                         .peer = &session_.peer()},
                        Responder(gate_, slot, requests_.at(slot).generation));
+}
+
+const char* ConnectionCore::admit_request(PeerRequest& request) {
+  if (!are_answers_read()) return answers_are_not_read;
+  // An outcome always fits: a write that was carried out must never be told to be repeated.
+  const std::uint64_t wanted = std::max<std::uint64_t>(
+      std::min(request.reply_to.reply_bytes_max, options_.answer_reserve_bytes),
+      protocol::limit::reply_bytes_min);
+  if (!reserve(request.answer_room, flowcontrol::Pool::egress, wanted)) return no_room_for_answer;
+  if (!reserve(request.work_room, flowcontrol::Pool::state, options_.request_reserve_bytes)) {
+    return "too many requests are under way";
+  }
+  return nullptr;
+}
+
+// What exceeds the room that was reserved is something that was read, never a write's outcome.
+const char* ConnectionCore::admit_answer(PeerRequest& request, std::uint64_t body_bytes) {
+  const std::uint64_t reserved = request.answer_room.bytes();
+  if (options_.budget == nullptr || body_bytes <= reserved) return nullptr;
+  if (!are_answers_read()) return answers_are_not_read;
+  flowcontrol::Reservation rest;
+  if (!reserve(rest, flowcontrol::Pool::egress, body_bytes - reserved)) return no_room_for_answer;
+  request.answer_room.absorb(std::move(rest));
+  return nullptr;
+}
+
+protocol::ResponseOptions ConnectionCore::overloaded(const char* missing) const noexcept {
+  return {.code = ErrorCode::overloaded,
+          .detail = missing,
+          .retry_after_ms = options_.overloaded_retry_after_ms};
 }
 
 void ConnectionCore::oneway(const protocol::OnewayView& oneway, protocol::CreditToken token,
@@ -110,35 +126,25 @@ Status ConnectionCore::answer(std::uint32_t slot, std::uint32_t generation,
   fetch_if_idle();
   PeerRequest* request = find_request(slot, generation);
   if (request == nullptr) return std::unexpected(close_reason_);
-  Status answered;
-  flowcontrol::Reservation rest;
-  // What exceeds the room that was reserved is something that was read, never a write's outcome.
-  const std::uint64_t reserved = request->answer_room.bytes();
-  const std::uint64_t more = body.size() > reserved ? body.size() - reserved : 0;
-  const bool is_read = unread_output_bytes() <= options_.output_bytes_max;
-  if (options_.budget != nullptr && more > 0 &&
-      (!is_read || !reserve(rest, flowcontrol::Pool::egress, more))) {
-    answered = fail(ErrorCode::overloaded,
-                    is_read ? "no memory is left for the answer" : "answers are not read");
-    (void)session_.send_response(request->reply_to,
-                                 {.code = ErrorCode::overloaded,
-                                  .detail = answered.error().detail,
-                                  .retry_after_ms = options_.overloaded_retry_after_ms},
-                                 {}, instant());
-  } else {
-    answered = session_.send_response(request->reply_to, options, body, instant());
-  }
-  finish_request(slot, std::move(rest));
+  const char* const missing = admit_answer(*request, body.size());
+  Status answered = missing == nullptr
+                        ? session_.send_response(request->reply_to, options, body, instant())
+                        : refuse_answer(request->reply_to, missing);
+  finish_request(slot);
   post_turn();
   return answered;
 }
 
+Status ConnectionCore::refuse_answer(protocol::ReplyTo to, const char* missing) {
+  (void)session_.send_response(to, overloaded(missing), {}, instant());
+  return fail(ErrorCode::overloaded, missing);
+}
+
 // What the answer needs stays reserved until it has been sent.
-void ConnectionCore::finish_request(std::uint32_t slot, flowcontrol::Reservation rest) {
+void ConnectionCore::finish_request(std::uint32_t slot) {
   PeerRequest& request = requests_.at(slot);
   if (options_.budget != nullptr) {
     unsent_answers_.absorb(std::move(request.answer_room));
-    unsent_answers_.absorb(std::move(rest));
     unsent_answers_.shrink_to(unread_output_bytes());
   }
   update_credit_hold();
@@ -224,12 +230,9 @@ void Responder::give_up() {
 Status Responder::answer(const protocol::ResponseOptions& options, const protocol::Body& body) {
   GREY_CHECK(gate_.is_set());
   const GateRef gate = std::move(gate_);
-  Status answered;
-  if (gate.core() != nullptr) {
-    answered = gate.core()->answer(slot_, generation_, options, body);
-  } else {
-    answered = fail(ErrorCode::closed_locally, "the connection is gone");
-  }
+  Status answered = gate.core() != nullptr
+                        ? gate.core()->answer(slot_, generation_, options, body)
+                        : fail(ErrorCode::closed_locally, "the connection is gone");
   tell(options.code);
   return answered;
 }

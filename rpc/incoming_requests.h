@@ -24,8 +24,8 @@ struct PeerRequest {
 
 class PeerRequests {
  public:
-  std::uint32_t insert(protocol::ReplyTo reply_to, protocol::CreditToken token,
-                       flowcontrol::Reservation answer_room, flowcontrol::Reservation work_room) {
+  /// It has no room reserved yet.
+  std::uint32_t insert(protocol::ReplyTo reply_to, protocol::CreditToken token) {
     if (free_.empty()) {
       free_.push_back(static_cast<std::uint32_t>(slots_.size()));
       slots_.emplace_back();
@@ -39,8 +39,6 @@ class PeerRequests {
     request.notify_cancel = false;
     request.reply_to = reply_to;
     request.token = token;
-    request.answer_room = std::move(answer_room);
-    request.work_room = std::move(work_room);
     return slot;
   }
   PeerRequest& at(std::uint32_t slot) noexcept { return slots_[slot]; }
