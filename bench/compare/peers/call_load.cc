@@ -11,7 +11,7 @@ namespace grey::compare {
 CallLoad::CallLoad(const Shape& shape, Meter& meter)
     : shape_(shape),
       meter_(meter),
-      asked_at_(static_cast<std::size_t>(shape.connections * shape.depth)) {
+      asked_(static_cast<std::size_t>(shape.connections * shape.depth)) {
   auto chosen = transport::make_transport(transport::TransportKind::automatic);
   GREY_CHECK(chosen.has_value());
   transport_ = std::move(chosen->transport);
@@ -57,7 +57,7 @@ void CallLoad::tick() {
     begun_ = true;
     now_ = now;
     meter_.begin(now);
-    for (std::size_t hand = 0; hand < asked_at_.size(); ++hand) ask(hand);
+    for (std::size_t hand = 0; hand < asked_.size(); ++hand) ask(hand);
   } else if (now > connect_end_) {
     result_ = fail(ErrorCode::connect_timeout, "not every connection came about");
     return transport_->stop();
@@ -67,22 +67,23 @@ void CallLoad::tick() {
 
 void CallLoad::begin_call(std::size_t hand, rpc::Channel& channel, const rpc::CallOptions& options,
                           const protocol::Body& body) {
-  asked_at_[hand] = now_;
+  asked_[hand] = {now_, &channel};
   ++outstanding_;
   channel.call(options, body, *this, hand);
 }
 
 void CallLoad::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   --outstanding_;
-  now_ = transport_->now();
   const auto hand = static_cast<std::size_t>(cookie);
+  // Answers that have come together share a look at the clock, as in the other generators.
+  now_ = reply.answered ? asked_[hand].channel->last_progress() : transport_->now();
   const char* wrong = reply.ok() ? hear(hand, reply) : nullptr;
   if (!reply.ok()) {
     meter_.failed(reply.error().message());
   } else if (wrong != nullptr) {
     meter_.failed(wrong);
   } else {
-    meter_.ended(asked_at_[hand], now_);
+    meter_.ended(asked_[hand].at, now_);
   }
   if (!over_) ask(hand);
 }

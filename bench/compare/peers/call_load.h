@@ -38,6 +38,11 @@ class CallLoad : private rpc::CallSink {
   const Shape shape_;
 
  private:
+  struct Asked {
+    MonotonicTime at{};
+    const rpc::Channel* channel = nullptr;
+  };
+
   void on_reply(std::uint64_t cookie, const rpc::Reply& reply) override;
   void tick();
   bool all_connected() const;
@@ -46,7 +51,7 @@ class CallLoad : private rpc::CallSink {
   std::unique_ptr<transport::RunnableTransport> transport_;
   std::deque<breaker::CircuitBreaker> breakers_;
   std::vector<std::unique_ptr<rpc::Channel>> channels_;
-  std::vector<MonotonicTime> asked_at_;  // of each hand
+  std::vector<Asked> asked_;  // of each hand
   std::size_t outstanding_ = 0;
   MonotonicTime connect_end_{};
   MonotonicTime now_{};  // when the last answer came: the next call follows it at once
