@@ -115,6 +115,27 @@ TEST_P(Joined, RequestsAndResponsesOfEverySizeKeepToTheLimits) {
   }
 }
 
+TEST_P(Joined, ASmallRequestPassesOneThatWaitsForCreditOnlyWithPriority) {
+  SessionConfig narrow = config(SessionRole::acceptor);
+  narrow.lanes[1].credit_bytes = 4096;
+  SessionPair two(config(SessionRole::initiator), narrow);
+  two.handshake();
+  Session& session = two.initiator.session;
+  for (const std::uint32_t method : {1, 2, 3}) {  // the last has to wait
+    ASSERT_TRUE(session.send_request({.method = method}, {.head = bin_body(1500)}, two.at));
+  }
+  ASSERT_TRUE(session.send_request({.method = 4}, {}, two.at));
+  ASSERT_TRUE(session.send_request({.method = 5, .priority = true}, {}, two.at));
+  std::vector<std::uint32_t> methods;
+  for (std::size_t i = 0; i < 5; ++i) {
+    two.run();
+    const ReceivedRequest& request = two.acceptor.events.requests.at(i);
+    methods.push_back(request.method);
+    two.acceptor.session.release(request.token, two.at);
+  }
+  EXPECT_EQ(methods, (std::vector<std::uint32_t>{1, 2, 5, 3, 4}));
+}
+
 INSTANTIATE_TEST_SUITE_P(PlainAndEncrypted, Joined,
                          ::testing::Values(EncryptionMode::off, EncryptionMode::required));
 
