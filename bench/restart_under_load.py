@@ -4,8 +4,9 @@
     bench/restart_under_load.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
 restart: after SIGTERM. replace: with an empty disk.
-Puts of 100 B come at a fixed rate; among a billion keys nearly each is a new one. A wait that is
-given up counts as its limit. Builds take turns, each time with a new cluster (`greyctl dev`).
+Puts of 100 B come at a fixed rate; among a billion keys nearly each is a new one. The last row is
+more than two slow processors take while replicas read before they write. A wait that is given up
+counts as its limit. Builds take turns, each time with a new cluster (`greyctl dev`).
 Prints a table in Markdown."""
 import collections
 import pathlib
@@ -19,8 +20,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import PATIENCE_S, cluster, command_line, compare  # noqa: E402
 
 Load = collections.namedtuple("Load", "button keys per_second before_s wait_s")
-LOADS = [Load("restart", 20, 20_000, 3, 30), Load("restart", 1_000_000_000, 15_000, 45, 120),
-         Load("replace", 20, 20_000, 3, 30), Load("replace", 1_000_000_000, 15_000, 45, 120)]
+LOADS = [Load("restart", 20, 20_000, 3, 30),
+         Load("replace", 20, 20_000, 3, 30),
+         Load("restart", 1_000_000_000, 5_000, 30, 90),
+         Load("replace", 1_000_000_000, 5_000, 30, 90),
+         Load("restart", 1_000_000_000, 15_000, 45, 120)]
 
 
 def measure(greyctl, load):
