@@ -205,8 +205,8 @@ ErrorCode decode(ByteView payload, const msgpack::Limits& limits, ResponseView& 
 ErrorCode decode(ByteView payload, const msgpack::Limits& limits, OnewayView& out) noexcept;
 ErrorCode decode(ByteView payload, const msgpack::Limits& limits, ChunkView& out) noexcept;
 
-// Encoders write everything up to the body (for CHUNK: up to the data's bytes) into `to`, which has
-// room for limit::envelope_head_bytes, and return the end. Strings beyond their limit are cut.
+// Encoders write all up to the body (CHUNK: its data's bytes) into `to`, and return the end. Room:
+// limit::envelope_head_bytes, or what head_bytes.h says. Strings beyond their limit are cut.
 char* encode_hello(const Hello& hello, Kind kind, char* to) noexcept;
 char* encode_ping(Kind kind, const Ping& ping, char* to) noexcept;
 char* encode(const Credit& credit, char* to) noexcept;

@@ -1,5 +1,9 @@
 // The inside of Session, split over session_*.cc by what a part does: lifecycle (session.cc),
 // handshake, receiving, sending, chunks. Not for use outside this module.
+//
+// The three ways that every small call takes are `flatten`ed: all that they call is compiled into
+// them. What is rare on those ways is `noinline`, or it would be, too. `make instructions` tells
+// what a change of these attributes costs.
 #pragma once
 #include <array>
 #include <cstdint>
