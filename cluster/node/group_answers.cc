@@ -7,7 +7,7 @@ namespace grey::cluster {
 void GroupAnswers::add(std::uint32_t number, const ReplicaReply& reply) {
   if (is_over_) return;
   head_.clear();
-  if (plain_votes_ && is_plain_vote(reply)) {
+  if (asker_.understands_plain_votes && is_plain_vote(reply)) {
     encode_plain_vote(reply, head_);
     answers_.add(number, head_, {});
   } else {
@@ -25,6 +25,7 @@ void GroupAnswers::end(bool is_whole) {
 }
 
 void GroupAnswers::watch_stragglers() {
+  if (asker_.waits_for_all) return;
   executor_.post([this, self = boost::intrusive_ptr(this)] {
     if (is_over_) return;
     timer_ = executor_.schedule_after(straggler_patience, [this] {

@@ -24,9 +24,14 @@ class GroupAnswers
   /// again, if it matters.
   static constexpr Duration straggler_patience = std::chrono::milliseconds(100);
 
-  /// `executor` outlives it. `plain_votes`: whoever has asked understands them.
-  GroupAnswers(transport::Executor& executor, rpc::Responder responder, bool plain_votes)
-      : executor_(executor), responder_(std::move(responder)), plain_votes_(plain_votes) {}
+  struct Asker {
+    bool understands_plain_votes = false;
+    bool waits_for_all = false;  // repair does: its keys are mostly on disk, and no client waits
+  };
+
+  /// `executor` outlives it.
+  GroupAnswers(transport::Executor& executor, rpc::Responder responder, Asker asker)
+      : executor_(executor), responder_(std::move(responder)), asker_(asker) {}
   ~GroupAnswers() { cancel_timer(); }
 
   /// Once for each message, before its add().
@@ -44,7 +49,7 @@ class GroupAnswers
 
   transport::Executor& executor_;
   rpc::Responder responder_;
-  const bool plain_votes_;
+  const Asker asker_;
   GroupWriter answers_;
   Bytes head_;               // scratch
   std::size_t missing_ = 1;  // the end of the group counts as one

@@ -12,7 +12,7 @@ namespace {
 
 TEST(GroupAnswers, LeavesNoTimerIfItIsDroppedWhileTheLoopRunsOn) {
   transport::sim::World world(1);
-  boost::intrusive_ptr answers(new GroupAnswers(world.executor(1), {}, true));
+  boost::intrusive_ptr answers(new GroupAnswers(world.executor(1), {}, {}));
   answers->expect();
   answers->expect();
   answers->end(true);

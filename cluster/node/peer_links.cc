@@ -149,10 +149,7 @@ void PeerLinks::send(NodeId to, const RequestId& id, const ReplicaRequest& reque
   options.bypass_breaker = is_needed(to, request.range);
   // A fence holds up writes; everything else of repair can wait.
   const bool is_repair = id.for_repair && !id.for_range;
-  if (is_repair) {
-    *repair_bytes_ += body.size();
-    options.deadline_with_progress = transport_.now() + repair_timeout_with_progress;
-  }
+  if (is_repair) note_repair(options, body.size());
   const bool bulk = is_repair || body.value.size() >= options_.bulk_value_bytes_min;
   destination.channel(bulk ? Lane::bulk : Lane::data).call(options, body, *this, slot);
 }
@@ -162,11 +159,17 @@ void PeerLinks::send_unhurried(NodeId to, const RequestId& id, const ReplicaRequ
   groups_.add_unhurried(to, id, request, is_needed(to, request.range));
 }
 
-void PeerLinks::send_group(NodeId to, const rpc::CallOptions& options, ByteView body,
+void PeerLinks::send_group(NodeId to, Lane lane, const rpc::CallOptions& options, ByteView body,
                            rpc::CallSink& sink, std::uint64_t cookie) {
   rpc::CallOptions sent = options;
   sent.deadline = transport_.now() + options_.call_timeout;
-  peer(to).channel(Lane::data).call(sent, {body, {}}, sink, cookie);
+  if (lane == Lane::bulk) note_repair(sent, body.size());
+  peer(to).channel(lane).call(sent, {body, {}}, sink, cookie);
+}
+
+void PeerLinks::note_repair(rpc::CallOptions& options, std::size_t body_bytes) {
+  *repair_bytes_ += body_bytes;
+  options.deadline_with_progress = transport_.now() + repair_timeout_with_progress;
 }
 
 void PeerLinks::ask(NodeId to, std::uint32_t method, Bytes body, Answered done) {
@@ -218,8 +221,10 @@ void PeerLinks::note_unsent(NodeId to, const rpc::Reply& reply, std::size_t coun
   if (reply.code == ErrorCode::breaker_open && !reply.answered) peer(to).refused += count;
 }
 
-void PeerLinks::on_group_over(NodeId to, const rpc::Reply& reply, std::size_t count) {
-  if (node_ != nullptr) note_unsent(to, reply, count);
+void PeerLinks::on_group_over(NodeId to, Lane lane, const rpc::Reply& reply, std::size_t count) {
+  if (node_ == nullptr) return;
+  note_unsent(to, reply, count);
+  if (lane == Lane::bulk && reply.ok()) *repair_bytes_ += reply.body.size();
 }
 
 void PeerLinks::on_answer(NodeId from, const RequestId& id, const ReplicaReply* reply) {

@@ -158,11 +158,13 @@ class PeerLinks final : public PeerSender,
 
   Peer& peer(NodeId node);
   bool is_needed(NodeId to, RangeToken range) const;
-  void send_group(NodeId to, const rpc::CallOptions& options, ByteView body, rpc::CallSink& sink,
-                  std::uint64_t cookie) override;
-  void on_group_over(NodeId to, const rpc::Reply& reply, std::size_t count) override;
+  void send_group(NodeId to, protocol::Lane lane, const rpc::CallOptions& options, ByteView body,
+                  rpc::CallSink& sink, std::uint64_t cookie) override;
+  void on_group_over(NodeId to, protocol::Lane lane, const rpc::Reply& reply,
+                     std::size_t count) override;
   void on_answer(NodeId from, const RequestId& id, const ReplicaReply* reply) override;
   void on_reply(std::uint64_t cookie, const rpc::Reply& reply) override;
+  void note_repair(rpc::CallOptions& options, std::size_t body_bytes);
   void note_unsent(NodeId to, const rpc::Reply& reply, std::size_t count);
   std::uint32_t reply_bytes_for(const ReplicaRequest& request) const;
 

@@ -190,6 +190,31 @@ TEST_F(RangeSweepsTest, BusyRangesAreCountedForAPeerThatIsBack) {
   }
 }
 
+// A key takes two round trips: 16 at a time would be 200 a second, on each of two nodes.
+TEST(RepairOverADistance, KeepsItsPaceWithFewRequests) {
+  NodeWorld w(1, {}, {.latency_min = 20ms, .latency_max = 20ms});
+  ASSERT_TRUE(w.start());
+  w.process(3).kill();
+  w.world.run_for(2s);
+  const auto client = w.client_of(1);
+  constexpr std::uint64_t missed = 3000;
+  while (w.sequence < missed) {
+    for (int i = 0; i < 100; ++i) w.put(*client, std::to_string(w.sequence), nullptr);
+    ASSERT_TRUE(w.run_until_ended());
+  }
+  w.process(3).boot();
+  ASSERT_TRUE(w.world.run_until([&] { return w.joined(); }, 10s));
+  const auto healed = [&] {
+    std::uint64_t keys = 0;
+    for (const NodeId id : {1, 2}) {
+      keys += w.process(id).node().store().repairer().counters().keys_healed;
+    }
+    return keys >= missed;
+  };
+  EXPECT_TRUE(w.world.run_until(healed, 5s));
+  EXPECT_LT(w.process(3).node().bulk().counters().done, missed / 2);
+}
+
 TEST_F(RangeSweepsTest, EqualNodesSayLittle) {
   write(1, 50, "key ", 200);
   w_.world.run_for(5s);

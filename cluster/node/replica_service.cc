@@ -30,9 +30,11 @@ void ReplicaService::on_request(const rpc::IncomingRequest& request, rpc::Respon
 }
 
 void ReplicaService::on_group(const rpc::IncomingRequest& group, rpc::Responder responder) {
-  const bool plain_votes = (group.peer->hello.features & plain_votes_feature) != 0;
+  const GroupAnswers::Asker asker{
+      .understands_plain_votes = (group.peer->hello.features & plain_votes_feature) != 0,
+      .waits_for_all = group.peer->lane == protocol::Lane::bulk};
   // Not const: a callback that has to copy it to move is put on the heap.
-  boost::intrusive_ptr answers(new GroupAnswers(executor_, std::move(responder), plain_votes));
+  boost::intrusive_ptr answers(new GroupAnswers(executor_, std::move(responder), asker));
   const auto serve = [&] {
     router_.fetch(requests_);
     for (std::size_t i = 0; i < requests_.size(); ++i) {

@@ -21,12 +21,12 @@ class ReplicaServiceTest : public ::testing::Test {
  protected:
   void SetUp() override { ASSERT_TRUE(w_.start()); }
   /// What node 2 says to a GROUP of node 1.
-  ErrorCode ask(ByteView group) {
+  ErrorCode ask(ByteView group, protocol::Lane lane = protocol::Lane::data) {
     ErrorCode code = ErrorCode::ok;
     bool ended = false;
     answers_.clear();
     w_.process(1).node().peers().call(
-        2, protocol::Lane::data,
+        2, lane,
         {.method = peer_method::group, .deadline = w_.world.now() + 5s, .reply_bytes_max = 4096},
         {group, {}}, [&](const rpc::Reply& reply) {
           code = reply.code;
@@ -99,6 +99,12 @@ TEST_F(ReplicaServiceTest, AGroupIsAnsweredWithoutAMessageThatTakesTooLong) {
   group_.clear();
   add(read(false));
   EXPECT_EQ(ask(group_.body()), ErrorCode::ok);
+}
+
+TEST_F(ReplicaServiceTest, AGroupOnTheBulkLaneIsAnsweredWhole) {
+  add_a_straggler();
+  EXPECT_EQ(ask(group_.body(), protocol::Lane::bulk), ErrorCode::ok);
+  EXPECT_EQ(answers_, (std::map<std::uint32_t, ErrorCode>{{0, ErrorCode::ok}, {1, ErrorCode::ok}}));
 }
 
 }  // namespace

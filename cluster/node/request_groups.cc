@@ -19,16 +19,21 @@ constexpr Duration unhurried_max = std::chrono::milliseconds(10);
 }  // namespace
 
 bool RequestGroups::takes(const RequestId& id, const ReplicaRequest& request) noexcept {
-  if (id.for_repair || id.for_range || wants_value(request)) return false;
+  if (id.for_range || wants_value(request)) return false;
   const auto* const accept = std::get_if<AcceptRequest>(&request.body);
   if (accept != nullptr) return accept->record.value.size() <= value_bytes_max;
-  if (const auto* read = std::get_if<ReadRequest>(&request.body)) return read->likely_at_hand;
-  return std::holds_alternative<PrepareRequest>(request.body);
+  if (const auto* read = std::get_if<ReadRequest>(&request.body)) {
+    return read->likely_at_hand || id.for_repair;
+  }
+  if (!id.for_repair) return std::holds_alternative<PrepareRequest>(request.body);
+  const auto* const learn = std::get_if<LearnRequest>(&request.body);
+  return learn != nullptr && learn->record.value.size() <= value_bytes_max;
 }
 
 void RequestGroups::add(NodeId to, const RequestId& id, const ReplicaRequest& request,
                         bool bypass_breaker) {
-  Open& group = open_group(to, std::holds_alternative<ReadRequest>(request.body));
+  const Kind kind = std::holds_alternative<ReadRequest>(request.body) ? Kind::reads : Kind::writes;
+  Open& group = open_group(to, id.for_repair ? Kind::repair : kind);
   append(group, id, request, bypass_breaker);
   send_with_this_turn(group);
 }
@@ -76,13 +81,13 @@ void RequestGroups::send_with_this_turn(Open& group) {
 }
 
 // Reads leave before the writes of their turn, or they would wait for the disk after all.
-RequestGroups::Open& RequestGroups::open_group(NodeId to, bool of_reads) {
+RequestGroups::Open& RequestGroups::open_group(NodeId to, Kind kind) {
   for (Open& group : open_) {
-    if (group.to == to && group.of_reads == of_reads) return group;
+    if (group.to == to && group.kind == kind) return group;
   }
-  Open& group = *open_.emplace(of_reads ? open_.begin() : open_.end());
+  Open& group = *open_.emplace(kind == Kind::reads ? open_.begin() : open_.end());
   group.to = to;
-  group.of_reads = of_reads;
+  group.kind = kind;
   return group;
 }
 
@@ -109,13 +114,14 @@ void RequestGroups::send(Open& group) {
   free_.pop_back();
   Sent& sent = sent_[cookie];
   sent.to = group.to;
+  sent.lane = group.kind == Kind::repair ? protocol::Lane::bulk : protocol::Lane::data;
   sent.ids.swap(group.ids);
   rpc::CallOptions options;
   options.method = peer_method::group;
   options.reply_bytes_max =
       static_cast<std::uint32_t>((1 + sent.ids.size()) * grouped_answer_bytes_max);
   options.bypass_breaker = std::exchange(group.bypass_breaker, false);
-  carrier_.send_group(group.to, options, group.messages.body(), *this, cookie);
+  carrier_.send_group(group.to, sent.lane, options, group.messages.body(), *this, cookie);
   group.messages.clear();
 }
 
@@ -124,7 +130,7 @@ void RequestGroups::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   const NodeId from = sent.to;
   std::vector<RequestId> ids = std::exchange(sent.ids, {});
   const std::weak_ptr alive(alive_);  // whoever is answered may end everything
-  carrier_.on_group_over(from, reply, ids.size());
+  carrier_.on_group_over(from, sent.lane, reply, ids.size());
   GroupReader answers(reply.ok() ? reply.body : ByteView());
   while (const auto next = answers.next()) {
     if (next->number >= ids.size() || ids[next->number].operation == 0) continue;

@@ -10,6 +10,9 @@
 // Reads that are expected to be answered at once have groups of their own, which wait for no disk.
 // Other reads travel alone: none is to wait for another.
 //
+// So has repair, on the bulk lane. A receiver takes one request of that lane each time it looks at
+// its sockets, which under load is a few hundred times a second (ADR 0050).
+//
 // Loop's thread only.
 #pragma once
 #include <cstdint>
@@ -18,6 +21,7 @@
 
 #include "cluster/node/message_group.h"
 #include "cluster/register/coordinator.h"
+#include "protocol/messages.h"
 #include "rpc/call.h"
 #include "transport/executor.h"
 
@@ -28,10 +32,11 @@ class GroupCarrier {
  public:
   virtual ~GroupCarrier() = default;
   /// `options` lack the deadline.
-  virtual void send_group(NodeId to, const rpc::CallOptions& options, ByteView body,
-                          rpc::CallSink& sink, std::uint64_t cookie) = 0;
+  virtual void send_group(NodeId to, protocol::Lane lane, const rpc::CallOptions& options,
+                          ByteView body, rpc::CallSink& sink, std::uint64_t cookie) = 0;
   /// A group of so many messages is over: what became of the call.
-  virtual void on_group_over(NodeId to, const rpc::Reply& reply, std::size_t count) = 0;
+  virtual void on_group_over(NodeId to, protocol::Lane lane, const rpc::Reply& reply,
+                             std::size_t count) = 0;
   /// `reply` is null if none will come. Once for each message.
   virtual void on_answer(NodeId from, const RequestId& id, const ReplicaReply* reply) = 0;
 };
@@ -54,9 +59,10 @@ class RequestGroups final : private rpc::CallSink {
   void send_all();
 
  private:
+  enum class Kind : std::uint8_t { reads, writes, repair };
   struct Open {
     NodeId to = 0;
-    bool of_reads = false;
+    Kind kind{};
     bool is_hurried = false;  // it leaves with this turn
     bool bypass_breaker = false;
     GroupWriter messages;
@@ -64,10 +70,11 @@ class RequestGroups final : private rpc::CallSink {
   };
   struct Sent {
     NodeId to = 0;
+    protocol::Lane lane{};
     std::vector<RequestId> ids;
   };
 
-  Open& open_group(NodeId to, bool of_reads = false);
+  Open& open_group(NodeId to, Kind kind = Kind::writes);
   void append(Open& group, const RequestId& id, const ReplicaRequest& request, bool bypass_breaker);
   void send_with_this_turn(Open& group);
   void send_hurried();

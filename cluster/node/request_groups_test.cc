@@ -13,6 +13,7 @@ using std::chrono::milliseconds;
 
 struct Sent {
   NodeId to;
+  protocol::Lane lane;
   rpc::CallOptions options;
   Bytes body;
   rpc::CallSink* sink;
@@ -32,6 +33,11 @@ class RequestGroupsTest : public ::testing::Test, private GroupCarrier {
     record.operation = {{1, 1}, 1};
     record.value = SharedBytes(Bytes(value_bytes, 'v'));
     return {1, 5, KeyName::make("t", key, token_of("t", key)), AcceptRequest{record}};
+  }
+  static ReplicaRequest learn(const std::string& key, std::size_t value_bytes = 3) {
+    ReplicaRequest request = accept(key, value_bytes);
+    request.body = LearnRequest{*record_of(request)};
+    return request;
   }
   static ReplicaRequest read(const std::string& key, ReadRequest how = {false, true}) {
     return {1, 5, KeyName::make("t", key, token_of("t", key)), how};
@@ -83,11 +89,11 @@ class RequestGroupsTest : public ::testing::Test, private GroupCarrier {
   std::function<void()> on_answer_ = [] {};
 
  private:
-  void send_group(NodeId to, const rpc::CallOptions& options, ByteView body, rpc::CallSink& sink,
-                  std::uint64_t cookie) override {
-    sent_.push_back({to, options, Bytes(body), &sink, cookie});
+  void send_group(NodeId to, protocol::Lane lane, const rpc::CallOptions& options, ByteView body,
+                  rpc::CallSink& sink, std::uint64_t cookie) override {
+    sent_.push_back({to, lane, options, Bytes(body), &sink, cookie});
   }
-  void on_group_over(NodeId, const rpc::Reply&, std::size_t count) override {
+  void on_group_over(NodeId, protocol::Lane, const rpc::Reply&, std::size_t count) override {
     over_.push_back(count);
   }
   void on_answer(NodeId, const RequestId& id, const ReplicaReply* reply) override {
@@ -216,6 +222,31 @@ TEST_F(RequestGroupsTest, ReadsLeaveTogetherAheadOfWritesAndTakeNoneAlong) {
   EXPECT_EQ(methods_in(sent_[0]), Methods{peer_method::read});
   EXPECT_EQ(methods_in(sent_[1]), (Methods{peer_method::read, peer_method::read}));
   EXPECT_EQ(methods_in(sent_[2]), Methods{peer_method::accept});
+}
+
+TEST_F(RequestGroupsTest, RepairHasGroupsOfItsOwnOnTheBulkLane) {
+  using Methods = std::vector<std::uint32_t>;
+  add(2, accept("a"));
+  groups_.add(2, {.operation = 1, .step = 1, .for_repair = true}, learn("b"), false);
+  add(2, read("c"));
+  groups_.add(2, {.operation = 2, .step = 1, .for_repair = true}, read("d", {false}), false);
+  pass(Duration(1));
+  ASSERT_EQ(sent_.size(), 3u);
+  EXPECT_EQ(methods_in(sent_[0]), Methods{peer_method::read});
+  EXPECT_EQ(methods_in(sent_[1]), Methods{peer_method::accept});
+  EXPECT_EQ(methods_in(sent_[2]), (Methods{peer_method::learn, peer_method::read}));
+  EXPECT_EQ(sent_[0].lane, protocol::Lane::data);
+  EXPECT_EQ(sent_[1].lane, protocol::Lane::data);
+  EXPECT_EQ(sent_[2].lane, protocol::Lane::bulk);
+}
+
+TEST_F(RequestGroupsTest, TakeOfRepairWhatIsSmallAndHasASmallAnswer) {
+  const RequestId id{.operation = 1, .for_repair = true};
+  EXPECT_TRUE(RequestGroups::takes(id, read("a", {false})));
+  EXPECT_FALSE(RequestGroups::takes(id, read("a", {true})));
+  EXPECT_TRUE(RequestGroups::takes(id, learn("a", 4096)));
+  EXPECT_FALSE(RequestGroups::takes(id, learn("a", 4097)));
+  EXPECT_FALSE(RequestGroups::takes({.operation = 1}, learn("a")));
 }
 
 TEST_F(RequestGroupsTest, TakeOnlyReadsThatAreLikelyAtHandAndWantNoValue) {

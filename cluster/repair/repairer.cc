@@ -78,19 +78,24 @@ void Repairer::spend(std::uint64_t bytes, MonotonicTime now) {
 }
 
 void Repairer::start_some(MonotonicTime now) {
+  while (!without_place_.empty() && window_.has_free_place()) {
+    const auto [id, step] = std::move(without_place_.front());
+    without_place_.pop_front();
+    execute(id, running_.at(id), step, now);
+  }
   if (spent_until_ > now + burst && hints_waiting() > 0) return wake_at(spent_until_ - burst);
   for (auto& [node, hints] : hints_) {
     if (hints.keys.empty()) continue;
     if (now >= hints.not_before && !environment_.reachable(node)) {
       hints.not_before = now + retry_delay;
     }
-    while (now >= hints.not_before && running_.size() < options_.keys_at_once_max) {
+    while (now >= hints.not_before && window_.is_open(now)) {
       const auto next = hints.keys.take();
       if (!next) break;
       begin(*next, node, now);
     }
-    // Beyond the limit the end of a repair starts the next one.
-    if (!hints.keys.empty() && now < hints.not_before) wake_at(hints.not_before);
+    if (hints.keys.empty()) continue;
+    wake_at(now < hints.not_before ? hints.not_before : window_.opens_at());
   }
 }
 
@@ -103,6 +108,7 @@ void Repairer::begin(const LaggingKey& lagging, NodeId for_node, MonotonicTime n
     return;
   }
   ++counters_.keys_checked;
+  window_.begin_key(now);
   const Placement placement = environment_.placement_of(lagging.key);
   const int self = placement.replicas.index_of(options_.self);
   const std::size_t nearest = self < 0 ? RepairStep::nobody : static_cast<std::size_t>(self);
@@ -129,6 +135,14 @@ void Repairer::execute(std::uint64_t id, Running& running, const RepairStep& ste
   if (step.kind == RepairStep::Kind::wait) return;
   if (step.kind == RepairStep::Kind::finish) return finish(id, step.outcome, now);
   ++running.step;
+  running.asked_for_value = step.replica;
+  const bool brings_value =
+      step.replica != RepairStep::nobody || step.kind == RepairStep::Kind::settle;
+  if (brings_value && !take_place(running)) {
+    running.due = never;
+    without_place_.emplace_back(id, step);
+    return;
+  }
   running.due = now + options_.step_timeout + time_for_value(step.record.value.size());
   wake_at(running.due);
   switch (step.kind) {
@@ -160,7 +174,20 @@ void Repairer::execute(std::uint64_t id, Running& running, const RepairStep& ste
   }
 }
 
-std::optional<std::size_t> Repairer::place_of(NodeId from, const RequestId& id) const {
+bool Repairer::take_place(Running& running) {
+  if (running.has_place) return true;
+  if (!window_.has_free_place()) return false;
+  window_.take_place();
+  return running.has_place = true;
+}
+
+void Repairer::leave_place(Running& running, MonotonicTime now) {
+  if (!std::exchange(running.has_place, false)) return;
+  window_.leave_place();
+  wake_at(now);
+}
+
+std::optional<std::size_t> Repairer::index_of(NodeId from, const RequestId& id) const {
   const auto found = running_.find(id.operation);
   if (found == running_.end() || found->second.step != id.step) return std::nullopt;
   const int replica = found->second.placement.replicas.index_of(from);
@@ -170,14 +197,20 @@ std::optional<std::size_t> Repairer::place_of(NodeId from, const RequestId& id) 
 
 void Repairer::on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply,
                         MonotonicTime now) {
-  const auto replica = place_of(from, id);
+  const auto replica = index_of(from, id);
   if (!replica) return;
   Running& running = running_.at(id.operation);
+  if (reply.record.value.size() > RepairWindow::small_value_bytes_max) {
+    running.has_had_large_value = true;
+  }
+  if (*replica == running.asked_for_value && !running.has_had_large_value) {
+    leave_place(running, now);
+  }
   execute(id.operation, running, running.repair.on_reply(*replica, reply), now);
 }
 
 void Repairer::on_no_reply(NodeId from, const RequestId& id, MonotonicTime now) {
-  const auto replica = place_of(from, id);
+  const auto replica = index_of(from, id);
   if (!replica) return;
   Running& running = running_.at(id.operation);
   execute(id.operation, running, running.repair.on_silence(*replica), now);
@@ -190,7 +223,9 @@ void Repairer::on_settled(std::uint64_t repair, bool ok, MonotonicTime now) {
 }
 
 void Repairer::finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now) {
-  const Running done = std::move(running_.extract(id).mapped());
+  Running done = std::move(running_.extract(id).mapped());
+  leave_place(done, now);
+  window_.end_key();
   counters_.records_taught += done.repair.taught();
   switch (outcome) {
     case RepairOutcome::in_sync:
@@ -218,7 +253,11 @@ void Repairer::finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now
 }
 
 void Repairer::check_invariants() const {
-  GREY_CHECK(running_.size() <= options_.keys_at_once_max);
+  GREY_CHECK(running_.size() == window_.keys());
+  const auto placed =
+      std::ranges::count_if(running_, [](const auto& one) { return one.second.has_place; });
+  GREY_CHECK(static_cast<std::size_t>(placed) == window_.places());
+  for (const auto& [id, step] : without_place_) GREY_CHECK(!running_.at(id).has_place);
   std::set<ByteView> keys;
   for (const auto& [id, running] : running_) GREY_CHECK(keys.insert(running.key.packed).second);
   for (const auto& [node, hints] : hints_)

@@ -2,20 +2,23 @@
 // its replicas once they can be reached (key_repair.h). Pure: messages, answers and times go
 // through its environment, as with the coordinator.
 //
-// Bounded: so many keys at once and each of them once, so many hints for each node. What is dropped
-// is counted, and found by the comparison of whole ranges.
+// Bounded: so many keys at once (repair_window.h) and each of them once, so many hints for each
+// node. What is dropped is counted, and found by the comparison of whole ranges.
 //
 // Not thread-safe. Environment methods must not call back into it.
 #pragma once
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "base/clock.h"
 #include "cluster/register/coordinator.h"
 #include "cluster/repair/key_repair.h"
 #include "cluster/repair/lagging_keys.h"
+#include "cluster/repair/repair_window.h"
 
 namespace grey::cluster {
 
@@ -35,8 +38,6 @@ class RepairEnvironment {
 struct RepairOptions {
   std::uint64_t epoch = 1;
   NodeId self = 0;
-  /// At once: enough to hide the round trips, few enough to go unnoticed by clients.
-  std::size_t keys_at_once_max = 16;
   std::size_t hint_bytes_max = 1u << 20;  // for each node; 0: the comparison of ranges finds them
   /// Of records that are sent: the rest of the time belongs to clients.
   std::uint64_t bytes_per_s_max = 64u << 20;
@@ -85,6 +86,9 @@ class Repairer {
     std::uint32_t step = 0;
     MonotonicTime due{};
     std::set<NodeId> hinted_meanwhile = {};
+    std::size_t asked_for_value = RepairStep::nobody;  // by this step
+    bool has_place = false;                            // in the window
+    bool has_had_large_value = false;                  // which `repair` may still hold
   };
   struct Hints {
     LaggingKeys keys;
@@ -96,8 +100,11 @@ class Repairer {
   void remember(Hints& hints, const KeyName& key, int tries);
   void begin(const LaggingKey& lagging, NodeId for_node, MonotonicTime now);
   void execute(std::uint64_t id, Running& running, const RepairStep& step, MonotonicTime now);
-  /// The replica's place, if the message belongs to the step that is under way.
-  std::optional<std::size_t> place_of(NodeId from, const RequestId& id) const;
+  /// False if it has to wait for one.
+  bool take_place(Running& running);
+  void leave_place(Running& running, MonotonicTime now);
+  /// The replica's index, if the message belongs to the step that is under way.
+  std::optional<std::size_t> index_of(NodeId from, const RequestId& id) const;
   void finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now);
   void spend(std::uint64_t bytes, MonotonicTime now);
   void wake_at(MonotonicTime at) noexcept { next_ = std::min(next_, at); }
@@ -106,6 +113,8 @@ class Repairer {
   RepairEnvironment& environment_;
   std::map<NodeId, Hints> hints_;
   std::map<std::uint64_t, Running> running_;
+  RepairWindow window_;
+  std::deque<std::pair<std::uint64_t, RepairStep>> without_place_;  // they go before new keys
   std::uint64_t next_id_ = 1;
   MonotonicTime next_ = never;
   MonotonicTime spent_until_{};  // what was sent takes until then at bytes_per_s_max
