@@ -26,14 +26,19 @@ def command_line(description, loads):
     return arguments.greyctl, arguments.rounds, [loads[number - 1] for number in arguments.rows]
 
 
-def compare(measure, builds, round_count, load):
-    """The cells of a row. Each round is begun by another build."""
+def take_turns(measure, builds, round_count, load):
+    """What was measured in each round, by build. Each round is begun by another build."""
     turns = [[] for _ in builds]
     for first in range(round_count):
         for step in range(len(builds)):
             which = (first + step) % len(builds)
             turns[which].append(measure(builds[which], load))
-    return " | ".join(map(cells, turns))
+    return turns
+
+
+def compare(measure, builds, round_count, load):
+    """The cells of a row."""
+    return " | ".join(map(cells, take_turns(measure, builds, round_count, load)))
 
 
 def total(errors):
