@@ -253,7 +253,7 @@ void RangeSweeps::note_in_sync(Pair& pair) {
 void RangeSweeps::hand_over(const std::shared_ptr<Sweep>& sweep) {
   const ComparedRange& found = sweep->found;
   while (sweep->handed_over < found.keys.size()) {
-    if (store_.repairer().hints_waiting() >= options_.keys_waiting_max) {
+    if (store_.repairer().has_backlog()) {
       executor_.schedule_after(feed_interval, [this, alive = std::weak_ptr(alive_), sweep] {
         if (!alive.expired()) hand_over(sweep);
       });

@@ -44,8 +44,6 @@ struct SweepOptions {
   Duration calm_time = std::chrono::seconds(5);
   Duration calm_wait_max = std::chrono::minutes(10);
   std::size_t at_once_max = 4;
-  /// Keys handed to the repairer and not looked at yet: more wait here.
-  std::size_t keys_waiting_max = 1000;
 };
 
 struct SweepCounters {

@@ -43,10 +43,6 @@ class RangeSweepsTest : public ::testing::Test {
     return sweeps.pairs() - sweeps.in_sync();
   }
   bool all_in_sync() { return w_.joined() && open(1) + open(2) + open(3) == 0; }
-
-  NodeWorld w_;
-
- private:
   std::map<RangeToken, Digest> sums_of(NodeId node) {
     std::map<RangeToken, Digest> out;
     const StoreNode& store = w_.process(node).node().store();
@@ -58,6 +54,8 @@ class RangeSweepsTest : public ::testing::Test {
     }
     return out;
   }
+
+  NodeWorld w_;
 };
 
 // The nodes that knew what the third has missed have forgotten it.
@@ -190,20 +188,25 @@ TEST_F(RangeSweepsTest, BusyRangesAreCountedForAPeerThatIsBack) {
   }
 }
 
-// A key takes two round trips: 16 at a time would be 200 a second, on each of two nodes.
-TEST(RepairOverADistance, KeepsItsPaceWithFewRequests) {
-  NodeWorld w(1, {}, {.latency_min = 20ms, .latency_max = 20ms});
+/// Starts the nodes, and in the end node 3 once more.
+void miss_on_node_3(NodeWorld& w, std::uint64_t writes) {
   ASSERT_TRUE(w.start());
   w.process(3).kill();
   w.world.run_for(2s);
   const auto client = w.client_of(1);
-  constexpr std::uint64_t missed = 3000;
-  while (w.sequence < missed) {
+  while (w.sequence < writes) {
     for (int i = 0; i < 100; ++i) w.put(*client, std::to_string(w.sequence), nullptr);
     ASSERT_TRUE(w.run_until_ended());
   }
   w.process(3).boot();
   ASSERT_TRUE(w.world.run_until([&] { return w.joined(); }, 10s));
+}
+
+// A key takes two round trips: 16 at a time would be 200 a second, on each of two nodes.
+TEST(RepairOverADistance, KeepsItsPaceWithFewRequests) {
+  NodeWorld w(1, {}, {.latency_min = 20ms, .latency_max = 20ms});
+  constexpr std::uint64_t missed = 3000;
+  ASSERT_NO_FATAL_FAILURE(miss_on_node_3(w, missed));
   const auto healed = [&] {
     std::uint64_t keys = 0;
     for (const NodeId id : {1, 2}) {
@@ -213,6 +216,86 @@ TEST(RepairOverADistance, KeepsItsPaceWithFewRequests) {
   };
   EXPECT_TRUE(w.world.run_until(healed, 5s));
   EXPECT_LT(w.process(3).node().bulk().counters().done, missed / 2);
+}
+
+TEST(RepairOverADistance, WhoIsBackFindsWhatItLacksNoFasterThanItIsRepaired) {
+  NodeWorld w(1, {}, {.latency_min = 5ms, .latency_max = 5ms});
+  constexpr std::uint64_t missed = 40'000;
+  ASSERT_NO_FATAL_FAILURE(miss_on_node_3(w, missed));
+  const auto is_done = [&] {
+    const RangeSweeps& sweeps = w.process(3).node().sweeps();
+    return sweeps.in_sync() == sweeps.pairs();
+  };
+  ASSERT_TRUE(w.world.run_until(is_done, 2min));
+  EXPECT_LT(w.process(3).node().sweeps().counters().keys_different, 2 * missed);
+}
+
+/// Node 3 has missed writes. Before it is back node 4 goes, and stays away.
+class OneIsBackAndAnotherAway : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_TRUE(w_.start());
+    stop(3);
+    write(3000);
+  }
+  void stop(NodeId node) {
+    w_.process(node).kill();
+    w_.world.run_for(2s);
+  }
+  void write(int count) {
+    const auto client = w_.client_of(1, ++host_);
+    for (int i = 1; i <= count; ++i) {
+      w_.put(*client, std::to_string(w_.sequence), nullptr);
+      if (i % 100 == 0) {
+        ASSERT_TRUE(w_.run_until_ended());
+      }
+    }
+  }
+  /// Of the ranges that node 4 has no part in.
+  std::size_t open_pairs() {
+    std::size_t open = 0;
+    for (const NodeId id : {1, 2, 3, 5}) {
+      const Ring& ring = w_.process(id).node().store().ring();
+      for (const RangeSync& pair : w_.process(id).node().sweeps().ranges()) {
+        const auto replicas = ring.replicas_of(*ring.range_ending_at(pair.range));
+        open += std::ranges::count(replicas, 4u) == 0 && !pair.in_sync_since ? 1 : 0;
+      }
+    }
+    return open;
+  }
+
+  NodeWorld w_{1, {}, {}, 5};
+  transport::sim::HostId host_ = 50;
+};
+
+TEST_F(OneIsBackAndAnotherAway, KeysThatNeedTheOtherHoldUpNoOthers) {
+  stop(4);
+  w_.process(3).boot();
+  w_.world.run_for(15s);
+  EXPECT_EQ(open_pairs(), 0u);
+}
+
+TEST_F(OneIsBackAndAnotherAway, HintsForTheOtherHoldUpNoComparison) {
+  for (const NodeId id : {1, 2, 4, 5}) stop(id);  // their hints are gone
+  for (const NodeId id : {1, 2, 5}) w_.process(id).boot();
+  w_.world.run_for(3s);
+  write(8000);
+  ASSERT_GT(w_.process(1).node().store().repairer().hints_waiting(), 2000u);
+  w_.process(3).boot();
+  w_.world.run_for(15s);
+  EXPECT_EQ(open_pairs(), 0u);
+}
+
+// Node 1 has the only copy that is left.
+TEST_F(RangeSweepsTest, TwoReplicasGetAlikeWithoutTheThird) {
+  w_.process(3).kill();
+  write(1, 51, "missed ", 300);
+  w_.process(2).kill();
+  w_.process(3).boot();
+  w_.world.run_for(10s);
+  EXPECT_EQ(sums_of(3), sums_of(1));
+  w_.process(2).boot();
+  EXPECT_TRUE(w_.world.run_until([&] { return all_in_sync() && all_equal(); }, 10s));
 }
 
 TEST_F(RangeSweepsTest, EqualNodesSayLittle) {

@@ -28,7 +28,7 @@ struct RepairStep {
     wait,
     read,    // ask all replicas; the value only of `replica`
     fetch,   // ask `replica` alone, with the value
-    settle,  // run a GET of the key, of level all
+    settle,  // run a GET of the key, of all replicas that are there
     teach,   // have `replicas` learn `record`
     finish
   };

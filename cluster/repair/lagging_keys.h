@@ -1,8 +1,8 @@
 // Keys of which a replica has missed a record: hints for repair, in the order in which they came,
-// each once. Bounded; what does not fit is counted and left to the comparison of whole ranges.
+// each once. Bounded; what does not fit is left to the comparison of whole ranges.
 // Not thread-safe.
 #pragma once
-#include <cstdint>
+#include <cstddef>
 #include <deque>
 #include <optional>
 #include <unordered_set>
@@ -21,15 +21,14 @@ class LaggingKeys {
  public:
   explicit LaggingKeys(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  void add(const KeyName& key, int tries = 0) {
-    if (names_.contains(Bytes(key.packed))) return;
-    if (bytes_ + cost_of(key) > bytes_max_) {
-      ++dropped_;
-      return;
-    }
+  /// False if there is no room for it.
+  bool add(const KeyName& key, int tries) {
+    if (names_.contains(Bytes(key.packed))) return true;
+    if (bytes_ + cost_of(key) > bytes_max_) return false;
     bytes_ += cost_of(key);
     names_.emplace(key.packed);
     keys_.push_back({key, tries});
+    return true;
   }
   std::optional<LaggingKey> take() {
     if (keys_.empty()) return std::nullopt;
@@ -43,7 +42,6 @@ class LaggingKeys {
   bool empty() const noexcept { return keys_.empty(); }
   std::size_t size() const noexcept { return keys_.size(); }
   std::size_t bytes() const noexcept { return bytes_; }
-  std::uint64_t dropped() const noexcept { return dropped_; }
 
  private:
   /// The name twice, and what the containers take for each.
@@ -53,7 +51,6 @@ class LaggingKeys {
   std::size_t bytes_ = 0;
   std::deque<LaggingKey> keys_;
   std::unordered_set<Bytes> names_;
-  std::uint64_t dropped_ = 0;
 };
 
 }  // namespace grey::cluster

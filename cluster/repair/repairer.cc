@@ -16,23 +16,38 @@ static constexpr Duration retry_delay = std::chrono::milliseconds(500);
 static constexpr int tries_max = 5;
 // Keys that are to be looked at, whoever lacks them. Those of hints have a bound of their own.
 static constexpr std::size_t own_bytes_max = 1u << 20;
+// Enough to keep the window busy until whoever has more looks again.
+static constexpr std::size_t backlog_keys = 1000;
 // So much of the rate may be used at once.
 static constexpr Duration burst = std::chrono::milliseconds(50);
 
 void Repairer::note_lagging(const KeyName& key, NodeId node, MonotonicTime now) {
-  const std::size_t bytes_max = node == options_.self ? own_bytes_max : options_.hint_bytes_max;
-  const auto [found, is_new] = hints_.try_emplace(node, Hints{LaggingKeys(bytes_max), {}});
-  Hints& hints = found->second;
+  Hints& hints = hints_for(node);
   ++counters_.hints;
   if (hints.keys.empty()) hints.not_before = now + options_.hint_delay;
   remember(hints, key, 0);
   wake_at(hints.not_before);
 }
 
-void Repairer::remember(Hints& hints, const KeyName& key, int tries) {
-  const std::uint64_t dropped = hints.keys.dropped();
-  hints.keys.add(key, tries);
-  counters_.hints_dropped += hints.keys.dropped() - dropped;
+Repairer::Hints& Repairer::hints_for(NodeId node) {
+  if (const auto found = hints_.find(node); found != hints_.end()) return found->second;
+  const std::size_t bytes_max = node == options_.self ? own_bytes_max : options_.hint_bytes_max;
+  return hints_.emplace(node, Hints{LaggingKeys(bytes_max)}).first->second;
+}
+
+bool Repairer::remember(Hints& hints, const KeyName& key, int tries) {
+  if (hints.keys.add(key, tries)) return true;
+  ++hints.dropped;
+  ++counters_.hints_dropped;
+  return false;
+}
+
+bool Repairer::has_backlog() const {
+  std::size_t count = 0;
+  for (const auto& [node, hints] : hints_) {
+    if (environment_.reachable(node)) count += hints.keys.size();
+  }
+  return count >= backlog_keys;
 }
 
 std::size_t Repairer::hints_waiting() const noexcept {
@@ -43,7 +58,7 @@ std::size_t Repairer::hints_waiting() const noexcept {
 
 std::uint64_t Repairer::hints_dropped_for(NodeId node) const noexcept {
   const auto found = hints_.find(node);
-  return found == hints_.end() ? 0 : found->second.keys.dropped();
+  return found == hints_.end() ? 0 : found->second.dropped;
 }
 
 void Repairer::tick(MonotonicTime now) {
@@ -237,19 +252,31 @@ void Repairer::finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now
       ++counters_.keys_given_up;
       break;
     case RepairOutcome::incomplete:
-    case RepairOutcome::no_majority: {
-      if (done.tries + 1 >= tries_max) {
-        ++counters_.keys_given_up;
-        break;
-      }
-      Hints& hints = hints_.at(done.for_node);
-      remember(hints, done.key, done.tries + 1);
-      hints.not_before = now + retry_delay;
+    case RepairOutcome::no_majority:
+      try_again(done, now);
       break;
-    }
   }
   for (const NodeId node : done.hinted_meanwhile) remember(hints_.at(node), done.key, 0);
   wake_at(now);  // for the next one
+}
+
+// A key waits with the hints of a replica that is away. Among the others it would fail again, and
+// make them pause each time.
+void Repairer::try_again(const Running& failed, MonotonicTime now) {
+  if (failed.tries + 1 >= tries_max) {
+    ++counters_.keys_given_up;
+    return;
+  }
+  NodeId awaited = failed.for_node;
+  const ReplicaSet& replicas = failed.placement.replicas;
+  for (std::size_t i = 0; i < replicas.count && environment_.reachable(awaited); ++i) {
+    if (!environment_.reachable(replicas.nodes[i])) awaited = replicas.nodes[i];
+  }
+  Hints& hints = hints_for(awaited);
+  hints.not_before = now + retry_delay;
+  if (!remember(hints, failed.key, failed.tries + 1) && awaited != failed.for_node) {
+    ++hints_for(failed.for_node).dropped;  // it may still lack the record
+  }
 }
 
 void Repairer::check_invariants() const {

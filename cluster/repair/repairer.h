@@ -72,6 +72,9 @@ class Repairer {
   MonotonicTime next_deadline() const noexcept { return next_; }
 
   std::size_t hints_waiting() const noexcept;
+  /// So many keys could begin and have not that whoever finds more should keep them for now. Those
+  /// that wait for a node that is away do not count.
+  bool has_backlog() const;
   std::uint64_t hints_dropped_for(NodeId node) const noexcept;
   const RepairCounters& counters() const noexcept { return counters_; }
   void check_invariants() const;
@@ -93,11 +96,15 @@ class Repairer {
   struct Hints {
     LaggingKeys keys;
     MonotonicTime not_before{};
+    std::uint64_t dropped = 0;
   };
 
   void on_late(std::uint64_t id, MonotonicTime now);
   void start_some(MonotonicTime now);
-  void remember(Hints& hints, const KeyName& key, int tries);
+  Hints& hints_for(NodeId node);
+  /// False if it was dropped.
+  bool remember(Hints& hints, const KeyName& key, int tries);
+  void try_again(const Running& failed, MonotonicTime now);
   void begin(const LaggingKey& lagging, NodeId for_node, MonotonicTime now);
   void execute(std::uint64_t id, Running& running, const RepairStep& step, MonotonicTime now);
   /// False if it has to wait for one.

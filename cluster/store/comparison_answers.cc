@@ -10,6 +10,10 @@
 
 namespace grey::cluster {
 
+// Well within the time that the other side waits, and that a node has to drain.
+static constexpr Duration room_patience = std::chrono::seconds(1);
+static constexpr Duration room_interval = std::chrono::milliseconds(10);
+
 Status ComparisonAnswers::check(std::uint64_t epoch, RangeToken range) const {
   if (epoch != replica_.epoch()) return fail(ErrorCode::wrong_epoch);
   if (replica_.leaves().tree_of(range) == nullptr) return fail(ErrorCode::not_replica);
@@ -88,10 +92,28 @@ void ComparisonAnswers::answer(const MissedRequest& request, Done done) {
   if (Status possible = check(request.epoch, request.range); !possible) {
     return done(std::unexpected(possible.error()));
   }
+  await_room(request.spans, executor_.now() + room_patience, std::move(done));
+}
+
+// The other side waits for the answer, and compares no further. Or it would find the same keys
+// again and again, much faster than they are repaired, only to have them dropped here.
+void ComparisonAnswers::await_room(std::vector<MissedKeys> missed, MonotonicTime until, Done done) {
+  if (!repairs_.has_backlog() || executor_.now() >= until) {
+    return hand_over(std::move(missed), std::move(done));
+  }
+  executor_.schedule_after(room_interval,
+                           [this, alive = std::weak_ptr(alive_), missed = std::move(missed), until,
+                            done = std::move(done)]() mutable {
+                             if (!alive.expired())
+                               await_room(std::move(missed), until, std::move(done));
+                           });
+}
+
+void ComparisonAnswers::hand_over(std::vector<MissedKeys> missed, Done done) {
   std::vector<RecordSpan> spans;
-  for (const MissedKeys& missed : request.spans) spans.push_back({missed.tokens, {}, {}});
+  for (const MissedKeys& some : missed) spans.push_back({some.tokens, {}, {}});
   list_records(engine_, std::move(spans), repair_limit::keys,
-               [this, alive = std::weak_ptr(alive_), missed = request.spans,
+               [this, alive = std::weak_ptr(alive_), missed = std::move(missed),
                 done = std::move(done)](const Result<std::vector<RecordPage>>& pages) mutable {
                  if (alive.expired()) return;
                  if (!pages) return done(std::unexpected(pages.error()));
@@ -99,7 +121,7 @@ void ComparisonAnswers::answer(const MissedRequest& request, Done done) {
                    std::sort(missed[i].keys.begin(), missed[i].keys.end());
                    for (const auto& [place, digest] : (*pages)[i].records) {
                      if (std::ranges::binary_search(missed[i].keys, key_word(place.name))) {
-                       repair_({ShortBytes(place.name), place.token});
+                       repairs_.add({ShortBytes(place.name), place.token});
                      }
                    }
                  }

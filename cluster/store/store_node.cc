@@ -50,7 +50,9 @@ StoreNode::StoreNode(const StoreNodeOptions& options, const Ring& ring,
       self_(options.coordinator.self),
       replica_(with_ranges(options, ring), options.shard, executor, engine, std::move(on_fatal)),
       scanner_(ring, options.coordinator.self, replica_, engine),
-      comparisons_(replica_, engine, [this](const KeyName& key) { repair(key); }),
+      comparisons_(replica_, executor, engine,
+                   {.add = [this](const KeyName& key) { repair(key); },
+                    .has_backlog = [this] { return repairer_.has_backlog(); }}),
       coordinator_(options.coordinator, random, *this),
       copies_(replica_, coordinator_, engine),
       repairer_(repair_options(options), *this),
@@ -273,8 +275,13 @@ void StoreNode::settle(std::uint64_t repair, const KeyName& key) {
     OperationRequest get;
     get.key = key;
     // A majority may agree on an older record while one replica has a newer one that nobody chose:
-    // only a read of all of them settles that.
-    get.level = Level::all;
+    // only a read of all of them settles that. While one is away the others are not to wait for it:
+    // the record may have a single copy among them.
+    const ReplicaSet replicas = placement_of(key).replicas;
+    const bool are_all_there =
+        std::ranges::all_of(std::span(replicas.nodes).first(replicas.count),
+                            [this](NodeId node) { return is_connected(node); });
+    get.level = are_all_there ? Level::all : Level::majority;
     submit(std::move(get), executor_.now() + settle_timeout,
            [this, alive, repair](const OperationResult& result) {
              if (alive.expired()) return;
