@@ -1,4 +1,4 @@
-// How many keys are repaired at once. A few go unnoticed by clients, and are enough while answers
+// How many keys are repaired at once. A few take little from clients, and are enough while answers
 // come quickly. Where they do not (distance, slow disks, nodes that their load saturates) there are
 // as many more as it takes to keep up a modest rate (ADR 0050).
 //
