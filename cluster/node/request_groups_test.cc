@@ -36,7 +36,7 @@ class RequestGroupsTest : public ::testing::Test, private GroupCarrier {
   }
   static ReplicaRequest learn(const std::string& key, std::size_t value_bytes = 3) {
     ReplicaRequest request = accept(key, value_bytes);
-    request.body = LearnRequest{*record_of(request)};
+    request.body = LearnRequest{std::get<AcceptRequest>(request.body).record};
     return request;
   }
   static ReplicaRequest read(const std::string& key, ReadRequest how = {false, true}) {
