@@ -50,7 +50,7 @@ Replica::Replica(const ReplicaOptions& options, Shard shard, transport::Executor
           [this](RangeToken range, const KeyName& key, ReplyCallback&& reply) {
             handle({options_.epoch, range, key, DropRequest{}}, std::move(reply));
           },
-          executor, engine) {}
+          [this](Task task) { when_settled(std::move(task)); }, executor, engine) {}
 
 Replica::~Replica() = default;
 

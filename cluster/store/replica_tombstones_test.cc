@@ -58,6 +58,17 @@ TEST_F(ReplicaTombstones, AreDroppedOnceTheFloorIsAboveThem) {
   EXPECT_EQ(entries(), 150 * 2u);
 }
 
+// Found by the simulator: it was on no disk yet when the others were looked for, and stayed.
+TEST_F(ReplicaTombstones, OneThatComesTogetherWithTheFloorIsDroppedToo) {
+  boot();
+  accept("key", at(1));
+  run();
+  remove("key", at(2));
+  answer(raise_floor(at(3)));
+  EXPECT_EQ(entries(), 0u);
+  EXPECT_FALSE(is_waiting());
+}
+
 // However often keys are removed and written again, what is stored follows what is alive.
 TEST_F(ReplicaTombstones, DoNotAddUp) {
   boot();

@@ -17,8 +17,12 @@ constexpr Duration pause_after_failure = std::chrono::milliseconds(100);
 }  // namespace
 
 TombstoneKeeper::TombstoneKeeper(const std::vector<Arc>& ranges, Drop drop,
-                                 transport::Executor& executor, storage::Engine& engine)
-    : drop_(std::move(drop)), executor_(executor), engine_(engine) {
+                                 WhenSettled when_settled, transport::Executor& executor,
+                                 storage::Engine& engine)
+    : drop_(std::move(drop)),
+      when_settled_(std::move(when_settled)),
+      executor_(executor),
+      engine_(engine) {
   for (const Arc& arc : ranges) ranges_.emplace(arc.end, arc);
 }
 
@@ -50,7 +54,10 @@ void TombstoneKeeper::next_pass() {
     pass_->ahead.push_back(tombstone_storage_bounds(span.first, span.last));
   }
   rounds_in_the_way_.erase(pass_->range);
-  next_page();
+  // The range waits no more, so a tombstone that the scan did not see yet would stay for good.
+  when_settled_([this, alive = std::weak_ptr(alive_)] {
+    if (!alive.expired()) next_page();
+  });
 }
 
 void TombstoneKeeper::next_page() {

@@ -12,6 +12,7 @@
 #include <set>
 #include <vector>
 
+#include "base/task.h"
 #include "cluster/register/messages.h"
 #include "cluster/ring/ring.h"
 #include "storage/engine.h"
@@ -29,10 +30,12 @@ class TombstoneKeeper {
   using Answered = std::move_only_function<void(const ReplicaReply&)>;
   /// Has the replica carry out DropRequest for a key, and answer.
   using Drop = std::move_only_function<void(RangeToken, const KeyName&, Answered)>;
+  /// Runs a task once all changes made so far are durable; perhaps from inside the call.
+  using WhenSettled = std::move_only_function<void(Task)>;
 
   /// `ranges`: the arcs of all ranges that are held.
-  TombstoneKeeper(const std::vector<Arc>& ranges, Drop drop, transport::Executor& executor,
-                  storage::Engine& engine);
+  TombstoneKeeper(const std::vector<Arc>& ranges, Drop drop, WhenSettled when_settled,
+                  transport::Executor& executor, storage::Engine& engine);
 
   /// The range has a tombstone above its floor.
   void note(RangeToken range);
@@ -63,6 +66,7 @@ class TombstoneKeeper {
 
   std::map<RangeToken, Arc> ranges_;
   Drop drop_;
+  WhenSettled when_settled_;
   transport::Executor& executor_;
   storage::Engine& engine_;
   std::map<RangeToken, MonotonicTime> waiting_;
