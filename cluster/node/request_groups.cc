@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/node/peer_messages.h"
+#include "cluster/repair/repair_window.h"
 
 namespace grey::cluster {
 
@@ -10,6 +11,8 @@ namespace {
 
 // Larger values are not copied, but travel by themselves.
 constexpr std::size_t value_bytes_max = 4096;
+static_assert(RepairWindow::small_value_bytes_max <= value_bytes_max,
+              "repair has more small values under way than a peer takes one by one");
 // Each is likely to cost its replica a write of the disk. Well below what would have to be cut into
 // chunks.
 constexpr std::size_t group_bytes_max = 56u << 10;

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+#include <string>
 #include <vector>
 
 namespace grey::cluster {
@@ -15,29 +17,44 @@ class RepairerTest : public ::testing::Test, RepairEnvironment {
     repairer_.note_lagging(KeyName::make("t", key, 1), node, now_);
     repairer_.tick(now_ += RepairOptions().hint_delay);
   }
-  /// All that has been asked, as replicas do that are alike.
+  /// All that has been asked. Replicas have no record, but for `alone_`.
   void answer() {
-    ReplicaReply absent;
-    absent.granted = true;
-    for (const auto& [to, id] : std::exchange(sent_, {})) repairer_.on_reply(to, id, absent, now_);
+    for (const auto& [to, id] : std::exchange(sent_, {})) {
+      ReplicaReply reply;
+      reply.granted = true;
+      if (to == alone_) {
+        reply.record.kind = RecordKind::value;
+        reply.record.ballot = {1, 2, 1, 1, 1};
+      }
+      if (to == away_) {
+        repairer_.on_no_reply(to, id, now_);
+      } else {
+        repairer_.on_reply(to, id, reply, now_);
+      }
+    }
     if (repairer_.next_deadline() <= now_) repairer_.tick(now_);
   }
+  void pass(Duration time) { repairer_.tick(now_ += time); }
   std::uint64_t begun() const {
     repairer_.check_invariants();
     return repairer_.counters().keys_checked;
   }
+
+  NodeId away_ = 0;
+  NodeId alone_ = 0;  // has a record that no majority has
+  std::set<std::uint64_t> settling_;
+  MonotonicTime now_{1s};
+  Repairer repairer_{{.self = 1, .bugs = {}}, *this};
 
  private:
   Placement placement_of(const KeyName&) const override { return {1, {{1, 2, 3}, 3}}; }
   void send(NodeId to, const RequestId& id, const ReplicaRequest&) override {
     sent_.emplace_back(to, id);
   }
-  void settle(std::uint64_t, const KeyName&) override { ADD_FAILURE(); }
-  bool reachable(NodeId) const override { return true; }
+  void settle(std::uint64_t repair, const KeyName&) override { settling_.insert(repair); }
+  bool reachable(NodeId node) const override { return node != away_; }
 
-  MonotonicTime now_{1s};
   std::vector<std::pair<NodeId, RequestId>> sent_;
-  Repairer repairer_{{.self = 1, .bugs = {}}, *this};
 };
 
 TEST_F(RepairerTest, AKeyUnderRepairIsNotBegunAgainAndHoldsUpNoOther) {
@@ -53,6 +70,49 @@ TEST_F(RepairerTest, HintsThatCameMeanwhileAreFollowedUpOnce) {
   EXPECT_EQ(begun(), 2u);
   answer();
   EXPECT_EQ(begun(), 2u);
+}
+
+TEST_F(RepairerTest, AKeyThatNeedsANodeThatIsAwayWaitsForIt) {
+  away_ = 3;
+  hint("a", 2);
+  answer();
+  pass(1min);
+  EXPECT_EQ(begun(), 1u);
+  away_ = 0;
+  pass(1s);
+  EXPECT_EQ(begun(), 2u);
+}
+
+// Either of them may lack the record, and no hint remembers it: the ranges have to be compared.
+TEST_F(RepairerTest, WithoutRoomThereItIsDroppedForBoth) {
+  away_ = 3;
+  for (int i = 100'000; repairer_.hints_dropped_for(3) == 0; ++i) hint(std::to_string(i), 3);
+  hint("as long", 2);
+  answer();
+  EXPECT_EQ(repairer_.hints_dropped_for(3), 2u);
+  EXPECT_EQ(repairer_.hints_dropped_for(2), 1u);
+}
+
+// A GET brings the value, whatever its size.
+TEST_F(RepairerTest, KeysAreSettledAFewAtATimeAndAllInTheEnd) {
+  constexpr std::size_t keys = 3 * RepairWindow::places_max;
+  alone_ = 2;
+  away_ = 3;
+  for (std::size_t i = 0; i < keys; ++i) {
+    repairer_.note_lagging(KeyName::make("t", std::to_string(i), 1), 1, now_);
+  }
+  std::size_t settled = 0, at_once_max = 0;
+  for (int round = 0; round < 1000 && settled < keys; ++round) {
+    answer();
+    pass(1ms);
+    repairer_.check_invariants();
+    at_once_max = std::max(at_once_max, settling_.size());
+    if (round % 8 != 7 || settling_.empty()) continue;
+    repairer_.on_settled(settling_.extract(settling_.begin()).value(), false, now_);
+    ++settled;
+  }
+  EXPECT_EQ(settled, keys);
+  EXPECT_EQ(at_once_max, RepairWindow::places_max);
 }
 
 }  // namespace

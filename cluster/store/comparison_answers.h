@@ -35,8 +35,8 @@ class ComparisonAnswers {
   void answer(const KeysRequest& request, Done done);
   /// Fails with storage_corrupt, too, if there is a record that cannot be read.
   void answer(const StatesRequest& request, Done done);
-  /// The other side lacks these keys, or held them when it compared. Answered with nothing, and
-  /// while repair has a backlog only after a second.
+  /// The other side lacks these keys, or held them when it compared. Answered with nothing, once
+  /// repair has no backlog, or after a second.
   void answer(const MissedRequest& request, Done done);
 
  private:
