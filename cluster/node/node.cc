@@ -381,7 +381,8 @@ void Node::watch_peers() {
                               " remembers of this one");
     }
     if (!peer.up && seen.up) sweeps_.on_peer_down(peer.node);
-    if (!peer.up && (seen.up || peer.why_down.code != seen.why)) {
+    const bool has_closed_links = end_timer_ != 0;
+    if (!peer.up && !has_closed_links && (seen.up || peer.why_down.code != seen.why)) {
       const bool refused = is_refusal(peer.why_down.code);
       environment_.log.log(refused ? spdlog::level::err : spdlog::level::warn, "peer {}: {}: {}",
                            peer.node,
