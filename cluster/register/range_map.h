@@ -53,8 +53,6 @@ class RangeMap {
   auto begin() const noexcept { return map_.begin(); }
   auto end() noexcept { return map_.end(); }
   auto end() const noexcept { return map_.end(); }
-  /// The first range behind that token.
-  auto upper_bound(RangeToken range) noexcept { return map_.upper_bound(range); }
   std::size_t size() const noexcept { return map_.size(); }
   bool empty() const noexcept { return map_.empty(); }
 

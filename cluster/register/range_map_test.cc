@@ -39,7 +39,6 @@ TEST(RangeMap, GoesThroughThemInOrder) {
     EXPECT_EQ(value, 'x');
     last = range;
   }
-  EXPECT_EQ(ranges.upper_bound(10)->first, 20u);
 }
 
 }  // namespace

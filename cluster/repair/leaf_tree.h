@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/register/record.h"
 #include "cluster/repair/leaf_codec.h"
 #include "cluster/repair/leaf_list.h"
 #include "cluster/repair/recount.h"
@@ -41,6 +42,7 @@ class LeafTree {
   /// A copy of the sums as they are now. Nothing in it waits to be counted.
   LeafTree snapshot() const { return {leaves_, arc_}; }
 
+  RangeToken range() const noexcept { return arc_.end; }
   /// The range's tokens: one span, or two.
   const std::vector<Span>& spans() const noexcept { return spans_; }
   bool contains(Token token) const noexcept { return arc_.contains(token); }

@@ -92,7 +92,7 @@ void LeafKeeper::open(std::move_only_function<void(Status)> done) {
         trees_ = std::move(read->trees);
         // They go with the first batch: before anything else could make them look right again.
         for (const auto& [range, first] : read->strays) touch(*tree_of(range), first);
-        count_soon();
+        for (const auto& [range, tree] : trees_) count_soon(tree);
         done({});
       });
 }
@@ -121,7 +121,7 @@ std::set<RangeToken> LeafKeeper::ranges_changed_lately() const {
 
 void LeafKeeper::touch(const LeafTree& tree, std::optional<Token> first) {
   if (first) touched_.push_back({*first, &tree});
-  if (tree.wants_count()) count_soon();
+  count_soon(tree);
 }
 
 // Each step tells where the next one lies, so all take one before any takes the next.
@@ -174,8 +174,9 @@ void LeafKeeper::suspend(RangeToken range) {
 }
 
 void LeafKeeper::resume(RangeToken range) {
-  find(range)->resume();
-  count_soon();
+  LeafTree& tree = *find(range);
+  tree.resume();
+  count_soon(tree);
 }
 
 // Until it is over the leaf stays off the disk: a crash may leave the old record or the new one. A
@@ -184,8 +185,8 @@ bool LeafKeeper::begin_large(RangeToken range, const KeyName& key, const Digest&
   LeafTree* tree = find(range);
   if (tree == nullptr) return false;
   large_writes_[Bytes(key.packed)] = {range, key.token, before};
-  touch(*tree, tree->leaf_at(key.token).first);
   tree->replace(key.token, key.packed, before, before);
+  touch(*tree, tree->leaf_at(key.token).first);
   return true;
 }
 
@@ -251,7 +252,9 @@ void LeafKeeper::put_back_rested(std::uint64_t periods) {
 
 // ---- counting ---------------------------------------------------------------------------------
 
-void LeafKeeper::count_soon() {
+void LeafKeeper::count_soon(const LeafTree& tree) {
+  if (!tree.wants_count()) return;
+  wanting_.insert(tree.range());
   if (counting_ != nullptr || std::exchange(count_posted_, true)) return;
   executor_.post([this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
@@ -264,21 +267,20 @@ void LeafKeeper::count_soon() {
 // range on both sides. Otherwise a range gets as many turns as it has leaves waiting when it is
 // visited. With one turn each the large ranges would fall behind for as long as keys are added.
 std::optional<RangeToken> LeafKeeper::next_to_count() {
-  for (const auto& [range, tree] : trees_) {
-    if (tree.has_gaps()) return range;
+  for (auto at = wanting_.begin(); at != wanting_.end();) {
+    const LeafTree& tree = *tree_of(*at);
+    if (tree.has_gaps()) return *at;
+    at = tree.wants_count() ? std::next(at) : wanting_.erase(at);
   }
-  if (turns_left_ > 0 && tree_of(visited_)->wants_count()) {
+  if (wanting_.empty()) return std::nullopt;
+  if (turns_left_ > 0 && wanting_.contains(visited_)) {
     --turns_left_;
     return visited_;
   }
-  auto at = trees_.upper_bound(visited_);
-  for (std::size_t i = 0; i < trees_.size(); ++i, ++at) {
-    if (at == trees_.end()) at = trees_.begin();
-    if (!at->second.wants_count()) continue;
-    turns_left_ = at->second.turns() - 1;
-    return visited_ = at->first;
-  }
-  return std::nullopt;
+  const auto next = wanting_.upper_bound(visited_);
+  visited_ = next == wanting_.end() ? *wanting_.begin() : *next;
+  turns_left_ = tree_of(visited_)->turns() - 1;
+  return visited_;
 }
 
 void LeafKeeper::count_next() {
@@ -329,7 +331,10 @@ void LeafKeeper::read_page(const RecordSpan& span) {
 }
 
 void LeafKeeper::check_invariants() const {
-  for (const auto& [range, tree] : trees_) tree.check_invariants();
+  for (const auto& [range, tree] : trees_) {
+    tree.check_invariants();
+    GREY_CHECK(!tree.wants_count() || wanting_.contains(range));
+  }
 }
 
 }  // namespace grey::cluster

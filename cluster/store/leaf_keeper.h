@@ -7,6 +7,7 @@
 //
 // Thread-safety: all methods and callbacks on the executor's thread.
 #pragma once
+#include <boost/container/flat_set.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <functional>
@@ -104,7 +105,7 @@ class LeafKeeper {
   void rest_later();
   void put_back_rested(std::uint64_t periods);
   bool has_large_write(const LeafTree& tree, const Span& span) const noexcept;
-  void count_soon();
+  void count_soon(const LeafTree& tree);
   std::optional<RangeToken> next_to_count();
   void count_next();
   void read_page(const RecordSpan& span);
@@ -120,9 +121,12 @@ class LeafKeeper {
   std::uint64_t period_ = 0;
   bool rest_timer_set_ = false;
   std::map<Bytes, LargeWrite> large_writes_;  // under way, by packed name
-  LeafTree* counting_ = nullptr;              // one at a time
-  RangeToken visited_ = 0;                    // the range whose leaves have their turns
-  std::size_t turns_left_ = 0;                // of that visit
+  /// All ranges that want a count, and some that did. A look at each of hundreds of trees, for
+  /// every leaf that is divided, held the loop up for a quarter of a millisecond.
+  boost::container::flat_set<RangeToken> wanting_;
+  LeafTree* counting_ = nullptr;  // one at a time
+  RangeToken visited_ = 0;        // the range whose leaves have their turns
+  std::size_t turns_left_ = 0;    // of that visit
   bool count_posted_ = false;
   LeafCounters counters_;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
