@@ -1,7 +1,10 @@
 #include "storage/rocksdb/unapplied_groups.h"
 
 #include <algorithm>
+#include <bitset>
 #include <utility>
+
+#include "base/hash.h"
 
 namespace grey::storage {
 namespace {
@@ -58,10 +61,15 @@ bool UnappliedGroups::concerns(std::optional<ByteView> key) const {
 }
 
 bool UnappliedGroups::concerns_any(std::span<const Bytes> keys) const {
-  std::vector<ByteView> sorted(keys.begin(), keys.end());
-  std::ranges::sort(sorted);
+  // Hundreds of changes are looked at for every few keys that are read, and the loop may want the
+  // mutex meanwhile. Nearly all are told apart by a bit.
+  std::bitset<4096> wanted;
+  const auto bit_of = [&](ByteView key) { return xxh3_64(key) % wanted.size(); };
+  for (const Bytes& key : keys) wanted[bit_of(key)] = true;
   const std::lock_guard lock(mutex_);
-  return changes([&](ByteView changed) { return std::ranges::binary_search(sorted, changed); });
+  return changes([&](ByteView changed) {
+    return wanted[bit_of(changed)] && std::ranges::find(keys, changed) != keys.end();
+  });
 }
 
 Status UnappliedGroups::wait(const std::function<void()>& make_known) {
