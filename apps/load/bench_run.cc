@@ -10,7 +10,8 @@ namespace grey::load {
 
 namespace {
 
-constexpr std::size_t load_outstanding_max = 64;
+// Nodes write and sync for many at once: with 64 the keys took nearly twice as long.
+constexpr std::size_t load_outstanding_max = 512;
 // More would only wait in the client, until they are refused or out of time.
 constexpr std::size_t load_bytes_max = 16u << 20;
 // How long after the end what was due before it may still be sent, if the generator was held up.
