@@ -137,9 +137,71 @@ Result<node_disk::OpenedDatabase> open_database(storage::DataDirectory& director
   return opened;
 }
 
+void close_database(std::unique_ptr<storage::RocksDbEngine> engine, spdlog::logger& logger) {
+  const Status closed = storage::RocksDbEngine::close_with_checkpoint(std::move(engine));
+  if (closed) return logger.info("tables are written");
+  logger.warn("{}; nothing is lost, the next start replays the journal", closed.error().message());
+}
+
+/// What a node runs on.
+struct Footing {
+  const cluster::Ring& ring;
+  const transport::Endpoint& listen;
+  storage::DataDirectory& directory;
+  transport::LoopGroup& loops;
+  Process& process;
+  storage::RocksDbEngine& engine;
+  std::uint64_t free_bytes_min;
+};
+
+/// Runs the node until its loops stop; the process knows why. Tells whether a signal asked for it.
+Result<bool> serve(const Surroundings& around, const Footing& on) {
+  transport::RunnableTransport& transport = on.loops.loop(0);
+  const node_disk::LostMemory lost = node_disk::lost_memory_of(on.directory);
+  std::vector<std::unique_ptr<storage::Engine>> ports;  // of the other loops
+  std::vector<cluster::ShardedNode::Place> places;
+  for (std::size_t i = 1; i < on.loops.size(); ++i) {
+    ports.push_back(on.engine.port(on.loops.loop(i)));
+    places.push_back({on.loops.loop(i), *ports.back()});
+  }
+
+  cluster::NodeEnvironment environment{.transport = transport,
+                                       .engine = on.engine,
+                                       .log = around.log.logger("node"),
+                                       .random_bytes = system_random_bytes,
+                                       .seed = system_seed(),
+                                       .incarnation = on.directory.identity().incarnation,
+                                       .memory_lost = lost.everything,
+                                       .tokens_lost = lost.tokens,
+                                       .transport_reason = on.loops.reason(),
+                                       .server_version = server_version,
+                                       .peer_secret = around.secrets.peers,
+                                       .client_secret = around.secrets.clients};
+  const AdminSettings admin_settings{.listen = around.config.admin_listen,
+                                     .data_dir = around.config.data_dir,
+                                     .free_bytes_min = on.free_bytes_min};
+  cluster::ShardedNode node(around.config, on.ring, environment, places,
+                            [&](Error error) { on.process.fail_with(std::move(error)); });
+  const auto admin = start_admin(admin_settings, on.loops, node, around.log, around.clock);
+  if (!admin) return std::unexpected(admin.error());
+  std::atomic<bool> asked_to_end = false;
+  {
+    const SignalThread signals(around.signals, [&](int signal) {
+      if (signal != SIGUSR2) asked_to_end = true;
+      transport.post_from_any_thread(
+          [&process = on.process, signal] { process.on_signal(signal); });
+    });
+    transport.post_from_any_thread(
+        [&] { on.process.start(node, on.listen, [&] { return on.directory.end_memory_loss(); }); });
+    on.loops.run();
+  }
+  return asked_to_end.load();
+}
+
 /// From the opening of the data directory to the end of service.
 Status live(const Surroundings& around, Suspicion& suspicion) {
-  const auto& [config, secrets, signal_set, log, clock] = around;
+  const cluster::NodeConfig& config = around.config;
+  logging::NodeLog& log = around.log;
   spdlog::logger& logger = log.logger();
   const auto refuse = [&](Error error) -> Status {
     logger.error("{}", error.message());
@@ -175,46 +237,12 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
   };
   auto database = open_database(*directory, options, transport, suspicion, logger);
   if (!database) return refuse(database.error());
-  const std::unique_ptr<storage::RocksDbEngine> engine = std::move(database->engine);
-  const node_disk::LostMemory lost = node_disk::lost_memory_of(*directory);
-  std::vector<std::unique_ptr<storage::Engine>> ports;  // of the other loops
-  std::vector<cluster::ShardedNode::Place> places;
-  for (std::size_t i = 1; i < loops->size(); ++i) {
-    ports.push_back(engine->port(loops->loop(i)));
-    places.push_back({loops->loop(i), *ports.back()});
-  }
-
-  cluster::NodeEnvironment environment{.transport = transport,
-                                       .engine = *engine,
-                                       .log = log.logger("node"),
-                                       .random_bytes = system_random_bytes,
-                                       .seed = system_seed(),
-                                       .incarnation = directory->identity().incarnation,
-                                       .memory_lost = lost.everything,
-                                       .tokens_lost = lost.tokens,
-                                       .transport_reason = loops->reason(),
-                                       .server_version = server_version,
-                                       .peer_secret = secrets.peers,
-                                       .client_secret = secrets.clients};
-  const AdminSettings admin_settings{.listen = config.admin_listen,
-                                     .data_dir = config.data_dir,
-                                     .free_bytes_min = options.free_bytes_min};
-  cluster::ShardedNode node(config, *ring, environment, places,
-                            [&](Error error) { process.fail_with(std::move(error)); });
-  const auto admin = start_admin(admin_settings, *loops, node, log, clock);
-  if (!admin) return refuse(admin.error());
-  std::atomic<bool> asked_to_end = false;
-  {
-    const SignalThread signals(signal_set, [&](int signal) {
-      if (signal != SIGUSR2) asked_to_end = true;
-      transport.post_from_any_thread([&process, signal] { process.on_signal(signal); });
-    });
-    transport.post_from_any_thread(
-        [&] { process.start(node, *listen, [&] { return directory->end_memory_loss(); }); });
-    loops->run();
-  }
+  const Result<bool> asked_to_end = serve(around, {*ring, *listen, *directory, *loops, process,
+                                                   *database->engine, options.free_bytes_min});
+  if (!asked_to_end) return refuse(asked_to_end.error());
+  if (process.has_drained()) close_database(std::move(database->engine), logger);
   Status ended = process.result();
-  if (!ended && ended.error().code == ErrorCode::storage_corrupt && !asked_to_end) {
+  if (!ended && ended.error().code == ErrorCode::storage_corrupt && !*asked_to_end) {
     suspicion.reason = ended.error().message();
   }
   return ended;

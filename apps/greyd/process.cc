@@ -99,6 +99,7 @@ void Process::on_signal(int signal) {
   door_.reset();
   node_->stop(transport_.now() + drain_timeout, [this] {
     log_.logger().info("drained");
+    has_drained_ = true;
     loops_.stop();
   });
 }

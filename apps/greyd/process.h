@@ -29,6 +29,8 @@ class Process {
   /// a second one does not wait.
   void on_signal(int signal);
   Status result() const { return result_; }
+  /// The node has ended in good order, and nobody has asked for haste.
+  bool has_drained() const { return has_drained_ && result_; }
 
  private:
   Status open_door(const transport::Endpoint& listen);
@@ -41,6 +43,7 @@ class Process {
   cluster::ShardedNode* node_ = nullptr;
   std::unique_ptr<transport::Listener> door_;  // for all loops, if there are several
   bool stopping_ = false;
+  bool has_drained_ = false;
   Status result_;
   ServiceNotify manager_;
   std::optional<Duration> watchdog_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <exception>
 #include <semaphore>
 #include <utility>
 
@@ -33,16 +32,6 @@ rocksdb::Status add_to(rocksdb::WriteBatch& batch, const WriteBatch::Change& cha
   return batch.Put(rocksdb::SliceParts(&key, 1), rocksdb::SliceParts(parts, 2));
 }
 
-/// RocksDB and what it is built on may throw.
-template <typename Work>
-Status without_exceptions(const Work& work) {
-  try {
-    return work();
-  } catch (const std::exception& exception) {
-    return fail(ErrorCode::storage_io, std::string("commit: ") + exception.what());
-  }
-}
-
 }  // namespace
 
 Committer::Committer(Target target, Limits limits, RoomCheck check_room,
@@ -55,7 +44,17 @@ Committer::Committer(Target target, Limits limits, RoomCheck check_room,
       loop_(&loop),
       thread_([this] { run(); }) {}
 
-Committer::~Committer() {
+Committer::~Committer() { stop(); }
+
+Status Committer::finish() {
+  stop();
+  // The thread may have ended before it saw the loop's last group.
+  if (Status applied = apply_what_loop_wrote(); !applied) return applied;
+  return make_ready(to_.database, *health_);
+}
+
+void Committer::stop() {
+  if (!thread_.joinable()) return;
   write_without_loop();
   {
     const std::lock_guard lock(mutex_);
@@ -200,7 +199,8 @@ Status Committer::apply_what_loop_wrote() {
     room_.look_ahead();  // or the loop would have to leave its next group to this thread
     Status applied = make_ready(to_.database, *health_);
     if (applied) {
-      applied = without_exceptions([&] { return insert(group->merged, group->keys.all()); });
+      applied =
+          without_exceptions("commit", [&] { return insert(group->merged, group->keys.all()); });
       if (!applied) health_->note(applied.error());
     }
     if (!applied) {
@@ -271,7 +271,7 @@ Status Committer::merge_group() {
 }
 
 Status Committer::write() {
-  Status written = without_exceptions([this] { return write_merged(); });
+  Status written = without_exceptions("commit", [this] { return write_merged(); });
   if (written) return written;
   health_->note(written.error());
   // A failed write or sync of the journal was noted by the file system below: that is the cause to

@@ -59,6 +59,9 @@ class Committer {
             transport::Executor& loop);
   /// Writes everything queued, then ends the thread.
   ~Committer();
+  /// The same, after which only the destructor may follow. Fails unless RocksDB has all that was
+  /// answered, and the journal may still be written.
+  Status finish();
 
   /// Queues a commit. Beyond the queue's limit it is refused: it keeps its place in the order of
   /// completions and completes with overloaded. From the thread of the executor that `mailbox`
@@ -115,6 +118,7 @@ class Committer {
   void give_back_group();
   UnappliedGroups::Group take_merged();
 
+  void stop();
   void run();
   Status apply_what_loop_wrote();
   void refuse_growth();

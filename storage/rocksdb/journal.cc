@@ -38,7 +38,8 @@ Journal::~Journal() {
 
 // ---- writing ----------------------------------------------------------------------------------
 
-Status Journal::end_replay() {
+Status Journal::checkpoint(rocksdb::SequenceNumber last) {
+  note_flushed(last);
   for (File& file : others_) {
     if (file.unlisted.empty()) continue;
     if (Status listed = list_values(file).get(); !listed) return listed;

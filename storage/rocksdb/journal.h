@@ -52,7 +52,7 @@ class Journal {
   using Replay = std::function<Result<KeptList>(ByteView data, const GroupPlace& place)>;
 
   /// Gives `replay` all groups that tables may lack, in order; some that they have may come again.
-  /// Once they are durable there, and before anything else is written: end_replay(). Fails with
+  /// Once they are durable there, and before anything else is written: checkpoint(). Fails with
   /// storage_corrupt if a group that had been completed is damaged or missing, also from the
   /// tables, and as `replay` does.
   static Result<std::unique_ptr<Journal>> open(Options options, const Replay& replay);
@@ -60,8 +60,9 @@ class Journal {
   Journal(const Journal&) = delete;
   Journal& operator=(const Journal&) = delete;
 
-  /// What was replayed is not needed any more. Fails as write() does.
-  Status end_replay();
+  /// Tables have all that is here, up to the change `last`: no start needs it any more, but for a
+  /// file whose values are not listed yet. Fails as write() does.
+  Status checkpoint(rocksdb::SequenceNumber last);
 
   /// Writes a group, not an empty one; it is durable when this returns. Fails with storage_full if
   /// there is no room for another file: nothing has happened then. After any other failure the

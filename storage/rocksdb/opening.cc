@@ -8,6 +8,20 @@
 #include "storage/rocksdb/status.h"
 
 namespace grey::storage {
+namespace {
+
+Result<KeptList> replay(rocksdb::DB& database, ByteView data, const GroupPlace& place) {
+  rocksdb::WriteBatch batch;
+  auto values = refer(rocksdb::WriteBatch(Bytes(data)), place, batch);
+  if (!values) return values;
+  rocksdb::WriteOptions options;
+  options.disableWAL = true;
+  const auto status = database.Write(options, &batch);
+  if (status.ok()) return values;
+  return std::unexpected(to_error(status, "replaying the journal"));
+}
+
+}  // namespace
 
 Result<std::unique_ptr<rocksdb::DB>> open_database(const rocksdb::Options& options,
                                                    const std::string& path) {
@@ -29,35 +43,38 @@ Result<std::unique_ptr<rocksdb::DB>> open_database(const rocksdb::Options& optio
   return std::unexpected(std::move(opened.error()));
 }
 
-Result<std::unique_ptr<Journal>> open_journal(rocksdb::DB& database, std::uint64_t bytes_max,
+Result<std::unique_ptr<Journal>> open_journal(rocksdb::DB& database, const RocksDbOptions& options,
                                               std::shared_ptr<KeptFiles> kept) {
   // A few files, so that one is soon free again.
-  const std::uint64_t file_bytes =
-      std::max<std::uint64_t>(bytes_max / 8 / journal_block_bytes, 1) * journal_block_bytes;
-  bool is_changed = false;
-  auto journal = Journal::open({.directory = database.GetName(),
-                                .files = database.GetEnv()->GetFileSystem(),
-                                .file_bytes = file_bytes,
-                                .kept = std::move(kept),
-                                .in_tables = database.GetLatestSequenceNumber()},
-                               [&](ByteView data, const GroupPlace& place) -> Result<KeptList> {
-                                 is_changed = true;
-                                 rocksdb::WriteBatch batch;
-                                 auto values =
-                                     refer(rocksdb::WriteBatch(Bytes(data)), place, batch);
-                                 if (!values) return values;
-                                 rocksdb::WriteOptions options;
-                                 options.disableWAL = true;
-                                 const auto status = database.Write(options, &batch);
-                                 if (status.ok()) return values;
-                                 return std::unexpected(to_error(status, "replaying the journal"));
-                               });
-  if (!journal || !is_changed) return journal;
-  const auto flushed = database.Flush(rocksdb::FlushOptions());
-  if (!flushed.ok()) return std::unexpected(to_error(flushed, "writing what the journal had"));
-  (*journal)->note_flushed(database.GetLatestSequenceNumber());
-  if (Status ended = (*journal)->end_replay(); !ended) return std::unexpected(ended.error());
+  const std::uint64_t file_blocks = options.journal_bytes_max / 8 / journal_block_bytes;
+  std::uint64_t replayed_bytes = 0;
+  auto journal =
+      Journal::open({.directory = database.GetName(),
+                     .files = database.GetEnv()->GetFileSystem(),
+                     .file_bytes = std::max<std::uint64_t>(file_blocks, 1) * journal_block_bytes,
+                     .kept = std::move(kept),
+                     .in_tables = database.GetLatestSequenceNumber()},
+                    [&](ByteView data, const GroupPlace& place) {
+                      replayed_bytes += data.size();
+                      return replay(database, data, place);
+                    });
+  if (!journal || replayed_bytes == 0) return journal;
+  if (Status written = checkpoint(database, **journal); !written) {
+    return std::unexpected(std::move(written.error()));
+  }
+  if (options.on_note) {
+    options.on_note(std::to_string(replayed_bytes) + " bytes of the journal were replayed");
+  }
   return journal;
+}
+
+Status checkpoint(rocksdb::DB& database, Journal& journal) {
+  rocksdb::FlushOptions options;
+  options.allow_write_stall =
+      true;  // or it may wait for merges, to spare writers that there are not
+  const auto flushed = database.Flush(options);
+  if (!flushed.ok()) return std::unexpected(to_error(flushed, "writing what the journal had"));
+  return journal.checkpoint(database.GetLatestSequenceNumber());
 }
 
 }  // namespace grey::storage

@@ -2,12 +2,12 @@
 #pragma once
 #include <rocksdb/db.h>
 
-#include <cstdint>
 #include <memory>
 #include <string>
 
 #include "base/error.h"
 #include "storage/rocksdb/journal.h"
+#include "storage/rocksdb/rocksdb_engine.h"
 
 namespace grey::storage {
 
@@ -18,7 +18,11 @@ Result<std::unique_ptr<rocksdb::DB>> open_database(const rocksdb::Options& optio
 
 /// Opens the journal of a database; what only the journal had is in its tables then. Fails as
 /// RocksDbEngine::open().
-Result<std::unique_ptr<Journal>> open_journal(rocksdb::DB& database, std::uint64_t bytes_max,
+Result<std::unique_ptr<Journal>> open_journal(rocksdb::DB& database, const RocksDbOptions& options,
                                               std::shared_ptr<KeptFiles> kept);
+
+/// Writes RocksDB's memory to tables, and tells the journal. RocksDB must have all that the journal
+/// has, and nobody else may write meanwhile. After a failure the journal is needed as before.
+Status checkpoint(rocksdb::DB& database, Journal& journal);
 
 }  // namespace grey::storage

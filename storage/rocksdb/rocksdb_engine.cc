@@ -250,7 +250,7 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
       return std::unexpected(fatal ? *fatal : database.error());
     }
     parts->database = *std::move(database);
-    auto journal = open_journal(*parts->database, options.journal_bytes_max, parts->kept);
+    auto journal = open_journal(*parts->database, options, parts->kept);
     if (!journal) {
       mailbox->close();
       return std::unexpected(std::move(journal.error()));
@@ -293,14 +293,30 @@ RocksDbEngine::RocksDbEngine(std::unique_ptr<Parts> parts, std::shared_ptr<Mailb
     : parts_(std::move(parts)), port_(std::make_unique<Port>(*parts_, std::move(mailbox))) {}
 
 RocksDbEngine::~RocksDbEngine() {
+  end_committers_callers();
+  parts_->committer.reset();
+  parts_->files.reset();
+  parts_->database->Close().PermitUncheckedError();
+}
+
+Status RocksDbEngine::close_with_checkpoint(std::unique_ptr<RocksDbEngine> engine) {
+  engine->end_committers_callers();
+  const Parts& parts = *engine->parts_;
+  if (Status finished = parts.committer->finish(); !finished) return finished;
+  if (parts.journal->needed_bytes() == 0) return {};  // nothing was written
+  Status written =
+      without_exceptions("checkpoint", [&] { return checkpoint(*parts.database, *parts.journal); });
+  // A failed sync was noted by the file system below: that is the cause to report.
+  if (Status well = engine->health(); !well) return well;
+  return written;
+}
+
+void RocksDbEngine::end_committers_callers() {
   port_.reset();
   parts_->space.reset();
   parts_->large_writer.reset();
   parts_->cleaner.reset();
   parts_->readers.reset();  // who may wait for the committer
-  parts_->committer.reset();
-  parts_->files.reset();
-  parts_->database->Close().PermitUncheckedError();
 }
 
 std::unique_ptr<Engine> RocksDbEngine::port(transport::Executor& executor) {

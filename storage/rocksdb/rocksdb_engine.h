@@ -72,7 +72,7 @@ struct RocksDbOptions {
   /// Called there, too, with each file that is found to be damaged (storage_corrupt: open the
   /// database anew by way of damaged_tables.h) or not to be readable (storage_io).
   std::function<void(const Error&)> on_bad_file = {};
-  /// Gets RocksDB's and the engine's warnings, a line each. Called on any thread, with RocksDB's
+  /// Gets RocksDB's and the engine's remarks, a line each. Called on any thread, with RocksDB's
   /// locks held, until the engine is gone: it must not wait for a device, nor call the engine.
   std::function<void(std::string_view)> on_note = {};
   /// The file system underneath; null for the machine's. Tests inject faults here.
@@ -93,6 +93,10 @@ class RocksDbEngine final : public Engine {
                                                      const RocksDbOptions& options,
                                                      transport::Executor& executor);
   ~RocksDbEngine() override;
+  /// Destroys the engine, but first writes to tables what only the journal has: that takes less
+  /// than half of the time that the next start would spend on it. Fails as a commit does; nothing
+  /// is lost then, and the next start replays the journal.
+  static Status close_with_checkpoint(std::unique_ptr<RocksDbEngine> engine);
   RocksDbEngine(const RocksDbEngine&) = delete;
   RocksDbEngine& operator=(const RocksDbEngine&) = delete;
 
@@ -123,6 +127,8 @@ class RocksDbEngine final : public Engine {
   struct Parts;
   class Port;
   RocksDbEngine(std::unique_ptr<Parts> parts, std::shared_ptr<Mailbox> mailbox);
+  void end_committers_callers();
+
   std::unique_ptr<Parts> parts_;
   std::unique_ptr<Port> port_;  // of the executor that it was opened with
 };

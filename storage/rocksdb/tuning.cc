@@ -25,7 +25,8 @@ void tune_safety(rocksdb::Options& to) {
   to.track_and_verify_wals_in_manifest = true;  // a synced log that vanished or shrank is noticed
   // Of whole table files, because the checksums of blocks leave some bytes out.
   to.file_checksum_gen_factory = file_checksums();
-  // What is in memory is in the journal, too: closing need not write it.
+  // What is in memory is in the journal, too: closing need not write it, and after a failure must
+  // not.
   to.avoid_flush_during_shutdown = true;
   // Errors are for the node to see, not to be retried underneath it.
   to.max_bgerror_resume_count = 0;

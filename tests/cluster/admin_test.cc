@@ -123,6 +123,28 @@ TEST(Admin, ADrainingNodeIsNotReadyFromTheStartAndLosesNothing) {
       eventually([&] { return log_of(scene, 1).find("drained") != std::string::npos; }, patience));
 }
 
+TEST(Admin, ANodeThatHasDrainedReplaysNothingAndOneThatWasKilledDoes) {
+  Scene scene;
+  ASSERT_NO_FATAL_FAILURE(scene.start_all());
+  ASSERT_TRUE(succeeded(scene.cluster.terminate(3)));  // so node 1 is in every majority
+  SyncClient client(scene.client_options());
+  const auto has_replayed = [&] { return log_of(scene, 1).contains("were replayed"); };
+  const auto write_and = [&](const std::function<Status()>& end) {
+    load::PutLoad load(client, scene.load_options("key/"));
+    load.start();
+    ASSERT_TRUE(load.wait_for_more(20, patience));
+    load.stop();
+    ASSERT_TRUE(succeeded(end()));
+    ASSERT_TRUE(succeeded(scene.cluster.start(1)));
+    EXPECT_THAT(load.verify(), testing::IsEmpty());
+  };
+  write_and([&] { return scene.cluster.terminate(1); });
+  EXPECT_THAT(log_of(scene, 1), testing::HasSubstr("tables are written"));
+  EXPECT_FALSE(has_replayed());
+  write_and([&] { return scene.cluster.kill(1); });
+  EXPECT_TRUE(eventually(has_replayed, patience));
+}
+
 // ---- the log ----------------------------------------------------------------------------------
 
 TEST(NodeLog, IsJsonIfAskedAndItsLevelChangesWhileItRuns) {

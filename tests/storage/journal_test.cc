@@ -26,7 +26,7 @@ class JournalTest : public ::testing::Test {
         });
     if (!journal) return std::unexpected(journal.error());
     journal_ = *std::move(journal);
-    return replayed_.empty() ? Status() : journal_->end_replay();
+    return replayed_.empty() ? Status() : journal_->checkpoint(0);
   }
   int files() const {
     int count = 0;
