@@ -9,7 +9,6 @@ other keys, as fast as they are answered. Builds take turns, each time with a ne
 import collections
 import json
 import pathlib
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -17,7 +16,8 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, take_turns  # noqa: E402
+from dev_cluster import (BENCH_RAN, PATIENCE_S, cluster, command_line, spread,  # noqa: E402
+                         take_turns)
 
 MISSED_KEYS = 100_000
 Load = collections.namedtuple("Load", "outstanding")
@@ -27,15 +27,15 @@ LOADS = [Load(1), Load(50), Load(2000)]
 def measure(greyctl, load):
     """Keys healed a second, puts a second, and the puts' p99 in microseconds."""
     with tempfile.TemporaryDirectory() as directory, cluster(greyctl, directory, []) as reach:
-        def run(*arguments):
+        def run(*arguments, statuses=(0,)):
             ran = subprocess.run([greyctl, *reach, "-o", "json", *map(str, arguments)], text=True,
                                  capture_output=True, timeout=PATIENCE_S, check=False)
-            if ran.returncode not in BENCH_RAN:
+            if ran.returncode not in statuses:
                 sys.exit(f"catch_up_under_load: {greyctl} {arguments[0]}: {ran.stderr}")
             return ran.stdout
 
         def healed():
-            nodes = json.loads(run("status"))["nodes"]
+            nodes = json.loads(run("status", statuses=BENCH_RAN))["nodes"]
             return sum(node["status"]["counters"]["repair_keys_healed"] for node in nodes)
 
         bench = ["bench", "--value-bytes", 100, "--warm-up", 0]
@@ -45,15 +45,12 @@ def measure(greyctl, load):
         run("dev", "--data-dir", directory, "restart", 3)
         before, began_s = healed(), time.monotonic()
         report = json.loads(run(*bench, "--workload", "put", "--skip-load",
-                                "--outstanding", load.outstanding, "--duration", "10s"))
+                                "--outstanding", load.outstanding, "--duration", "10s",
+                                statuses=BENCH_RAN))
         healed_per_s = (healed() - before) / (time.monotonic() - began_s)
     if report["errors"]:
         print(f"{greyctl}, {load}: failed puts: {report['errors']}", file=sys.stderr)
     return healed_per_s, report["operations_per_second"], 1000 * report["latency"]["p99_ms"]
-
-
-def cell(figures):
-    return f"{statistics.median(figures):,.0f} ({min(figures):,.0f} to {max(figures):,.0f})"
 
 
 def main():
@@ -62,7 +59,7 @@ def main():
     print("|---:|---:|---:|---:|---:|")
     for load in loads:
         for number, turns in enumerate(take_turns(measure, builds, round_count, load), 1):
-            print(f"| {load.outstanding:,} | {number} |", " | ".join(map(cell, zip(*turns))), "|",
+            print(f"| {load.outstanding:,} | {number} |", " | ".join(map(spread, zip(*turns))), "|",
                   flush=True)
 
 

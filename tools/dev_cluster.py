@@ -41,6 +41,11 @@ def compare(measure, builds, round_count, load):
     return " | ".join(map(cells, take_turns(measure, builds, round_count, load)))
 
 
+def spread(figures):
+    """A cell of Markdown: their median, the least and the most, in whole numbers."""
+    return f"{statistics.median(figures):,.0f} ({min(figures):,.0f} to {max(figures):,.0f})"
+
+
 def total(errors):
     """Of several reports' counts of errors."""
     return sum(map(collections.Counter, errors), collections.Counter())
