@@ -94,8 +94,8 @@ class RocksDbEngine final : public Engine {
                                                      transport::Executor& executor);
   ~RocksDbEngine() override;
   /// Destroys the engine, but first writes to tables what only the journal has: that takes less
-  /// time than the next start would spend on it. Fails as a commit does; nothing
-  /// is lost then, and the next start replays the journal.
+  /// time than the next start would spend on it. Fails as a commit does; nothing is lost then, and
+  /// the next start replays the journal.
   static Status close_with_checkpoint(std::unique_ptr<RocksDbEngine> engine);
   RocksDbEngine(const RocksDbEngine&) = delete;
   RocksDbEngine& operator=(const RocksDbEngine&) = delete;
