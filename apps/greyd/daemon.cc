@@ -137,10 +137,16 @@ Result<node_disk::OpenedDatabase> open_database(storage::DataDirectory& director
   return opened;
 }
 
-void close_database(std::unique_ptr<storage::RocksDbEngine> engine, spdlog::logger& logger) {
-  const Status closed = storage::RocksDbEngine::close_with_checkpoint(std::move(engine));
-  if (closed) return logger.info("tables are written");
-  logger.warn("{}; nothing is lost, the next start replays the journal", closed.error().message());
+/// A disk that fails here has failed as at any other time: whoever supervises the node is to know.
+Status close_database(std::unique_ptr<storage::RocksDbEngine> engine, spdlog::logger& logger) {
+  Status closed = storage::RocksDbEngine::close_with_checkpoint(std::move(engine));
+  if (closed) {
+    logger.info("the database is closed");
+  } else {
+    logger.error("{}; check the disk, the next start replays the journal",
+                 closed.error().message());
+  }
+  return closed;
 }
 
 /// What a node runs on.
@@ -240,7 +246,7 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
   const Result<bool> asked_to_end = serve(around, {*ring, *listen, *directory, *loops, process,
                                                    *database->engine, options.free_bytes_min});
   if (!asked_to_end) return refuse(asked_to_end.error());
-  if (process.has_drained()) close_database(std::move(database->engine), logger);
+  if (process.has_drained()) return close_database(std::move(database->engine), logger);
   Status ended = process.result();
   if (!ended && ended.error().code == ErrorCode::storage_corrupt && !*asked_to_end) {
     suspicion.reason = ended.error().message();

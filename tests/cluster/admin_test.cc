@@ -8,6 +8,7 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -139,10 +140,34 @@ TEST(Admin, ANodeThatHasDrainedReplaysNothingAndOneThatWasKilledDoes) {
     EXPECT_THAT(load.verify(), testing::IsEmpty());
   };
   write_and([&] { return scene.cluster.terminate(1); });
-  EXPECT_THAT(log_of(scene, 1), testing::HasSubstr("tables are written"));
+  EXPECT_THAT(log_of(scene, 1), testing::HasSubstr("the database is closed"));
   EXPECT_FALSE(has_replayed());
   write_and([&] { return scene.cluster.kill(1); });
   EXPECT_TRUE(eventually(has_replayed, patience));
+}
+
+TEST(Admin, ANodeThatCannotWriteItsLastTablesEndsAsFailedAndLosesNothing) {
+  Scene scene;
+  ASSERT_NO_FATAL_FAILURE(scene.start_all());
+  ASSERT_TRUE(succeeded(scene.cluster.terminate(3)));  // so node 1 is in every majority
+  SyncClient client(scene.client_options());
+  boost::system::error_code error;
+  client.put("key", "value", error);
+  ASSERT_FALSE(error) << error.message();
+
+  // Open files go on as before, and no new one can be made.
+  const dev::DevCluster::Node& node = scene.cluster.nodes()[0];
+  std::filesystem::rename(node.data_dir, scene.directory / "away");
+  ASSERT_EQ(::kill(node.pid, SIGTERM), 0);
+  ASSERT_TRUE(eventually([&] { return !scene.cluster.reap().empty(); }, patience));
+  EXPECT_THAT(node.last_end, HasSubstr("status 9"));
+  EXPECT_THAT(scene.cluster.log_tail(1, 1), HasSubstr("the next start replays the journal"));
+
+  std::filesystem::rename(scene.directory / "away", node.data_dir);
+  ASSERT_TRUE(succeeded(scene.cluster.kill(2)));  // nobody else has the value
+  ASSERT_TRUE(succeeded(scene.cluster.start(1)));
+  ASSERT_TRUE(succeeded(scene.cluster.start(3)));
+  EXPECT_TRUE(eventually([&] { return client.get("key", error).value == "value"; }, patience));
 }
 
 // ---- the log ----------------------------------------------------------------------------------
