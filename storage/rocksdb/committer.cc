@@ -44,17 +44,17 @@ Committer::Committer(Target target, Limits limits, RoomCheck check_room,
       loop_(&loop),
       thread_([this] { run(); }) {}
 
-Committer::~Committer() { stop(); }
+Committer::~Committer() {
+  if (thread_.joinable()) (void)stop();  // what RocksDB refuses is in the journal
+}
 
 Status Committer::finish() {
-  stop();
-  // The thread may have ended before it saw the loop's last group.
-  if (Status applied = apply_what_loop_wrote(); !applied) return applied;
+  if (Status applied = stop(); !applied) return applied;
   return make_ready(to_.database, *health_);
 }
 
-void Committer::stop() {
-  if (!thread_.joinable()) return;
+// The loop's last groups are applied here and not by the thread: only now can no more come.
+Status Committer::stop() {
   write_without_loop();
   {
     const std::lock_guard lock(mutex_);
@@ -62,6 +62,7 @@ void Committer::stop() {
   }
   wake_.notify_one();
   thread_.join();
+  return apply_what_loop_wrote();
 }
 
 void Committer::commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, CommitCallback done) {
@@ -168,13 +169,13 @@ void Committer::run() {
     {
       std::unique_lock lock(mutex_);
       wake_.wait(lock, [&] { return stopping_ || may_write() || unapplied_.is_due(); });
+      if (stopping_ && queue_.empty()) return;
       was_asked = may_write();
     }
     // What the loop has written is older than all that is queued.
     const Status applied = apply_what_loop_wrote();
     {
       std::unique_lock lock(mutex_);
-      if (stopping_ && queue_.empty()) return;  // what could not be applied is in the journal
       if (!applied && !was_asked) {
         // Who commits in the meantime has the next attempt at once, and is refused only by that.
         wake_.wait_for(lock, refusal_pause, [&] { return stopping_ || may_write(); });

@@ -118,7 +118,7 @@ class Committer {
   void give_back_group();
   UnappliedGroups::Group take_merged();
 
-  void stop();
+  Status stop();
   void run();
   Status apply_what_loop_wrote();
   void refuse_growth();
