@@ -223,6 +223,7 @@ void Node::drain(MonotonicTime deadline, Task done) {
 }
 
 void Node::end(Task done) {
+  has_closed_links_ = true;
   links_->drain(environment_.transport.now());
   ended_ = std::move(done);
   end_timer_ = environment_.transport.schedule_after(settle_time_max, [this] {
@@ -381,8 +382,7 @@ void Node::watch_peers() {
                               " remembers of this one");
     }
     if (!peer.up && seen.up) sweeps_.on_peer_down(peer.node);
-    const bool has_closed_links = end_timer_ != 0;
-    if (!peer.up && !has_closed_links && (seen.up || peer.why_down.code != seen.why)) {
+    if (!peer.up && !has_closed_links_ && (seen.up || peer.why_down.code != seen.why)) {
       const bool refused = is_refusal(peer.why_down.code);
       environment_.log.log(refused ? spdlog::level::err : spdlog::level::warn, "peer {}: {}: {}",
                            peer.node,
