@@ -17,7 +17,7 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import PATIENCE_S, cluster, command_line, compare  # noqa: E402
+from dev_cluster import PATIENCE_S, background_load, cluster, command_line, compare  # noqa: E402
 
 Load = collections.namedtuple("Load", "button keys per_second before_s wait_s")
 LOADS = [Load("restart", 20, 20_000, 3, 30),
@@ -36,20 +36,14 @@ def measure(greyctl, load):
         puts = command("bench", "--workload", "put", "--skip-load", "--value-bytes", 100,
                        "--keys", load.keys, "--rate", load.per_second,
                        "--duration", f"{load.before_s + load.wait_s + PATIENCE_S}s")
-        with subprocess.Popen(puts, stdout=subprocess.DEVNULL) as client:
-            try:
-                time.sleep(load.before_s)
-                subprocess.run(command("dev", "--data-dir", directory, load.button, 3),
-                               stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
-                began_s = time.monotonic()
-                waited = subprocess.run(command("repair", "status", "--wait", f"{load.wait_s}s"),
-                                        capture_output=True, text=True,
-                                        timeout=load.wait_s + PATIENCE_S, check=False)
-                took_s = time.monotonic() - began_s
-                if client.poll() is not None:
-                    sys.exit(f"restart_under_load: the puts of {greyctl} have ended too early")
-            finally:
-                client.kill()
+        with background_load(puts, load.before_s):
+            subprocess.run(command("dev", "--data-dir", directory, load.button, 3),
+                           stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
+            began_s = time.monotonic()
+            waited = subprocess.run(command("repair", "status", "--wait", f"{load.wait_s}s"),
+                                    capture_output=True, text=True,
+                                    timeout=load.wait_s + PATIENCE_S, check=False)
+            took_s = time.monotonic() - began_s
     if waited.returncode != 0 and took_s < load.wait_s - 1:
         sys.exit(f"restart_under_load: {greyctl} could not wait: {waited.stderr}")
     return took_s, {"given up": int(waited.returncode != 0)}

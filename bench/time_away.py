@@ -16,23 +16,12 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import PATIENCE_S, cluster, command_line, spread, take_turns  # noqa: E402
+from dev_cluster import (PATIENCE_S, background_load, cluster, command_line, spread,  # noqa: E402
+                         take_turns)
 
 KEYS = 120_000
 Load = collections.namedtuple("Load", "signal per_second")
 LOADS = [Load("SIGTERM", 0), Load("SIGTERM", 15_000), Load("SIGKILL", 0), Load("SIGKILL", 15_000)]
-
-
-@contextlib.contextmanager
-def running(command):
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as client:
-        try:
-            time.sleep(1)
-            yield
-            if client.poll() is not None:
-                sys.exit(f"time_away: the puts of {command[0]} have ended too early")
-        finally:
-            client.kill()
 
 
 def measure(greyctl, load):
@@ -50,7 +39,7 @@ def measure(greyctl, load):
             "--outstanding", 256, "--duration", "100ms")
         puts = command(*bench, "--workload", "put", "--skip-load", "--keys", 1_000_000_000,
                        "--rate", load.per_second, "--duration", f"{PATIENCE_S}s")
-        with running(puts) if load.per_second else contextlib.nullcontext():
+        with background_load(puts, 1) if load.per_second else contextlib.nullcontext():
             began_s = time.monotonic()
             if load.signal == "SIGKILL":
                 run("dev", "--data-dir", directory, "kill", 3)

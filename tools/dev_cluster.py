@@ -6,6 +6,7 @@ import json
 import statistics
 import subprocess
 import sys
+import time
 
 # Exit statuses of `greyctl bench`: some operations may fail on a busy machine.
 BENCH_RAN = (0, 8, 9)
@@ -56,6 +57,19 @@ def cells(turns):
     rates, errors = zip(*turns)
     failed = ", ".join(f"{count:,} {name}" for name, count in total(errors).most_common())
     return f"{statistics.median(rates):.1f} ({min(rates):.1f} to {max(rates):.1f}) | {failed or 0}"
+
+
+@contextlib.contextmanager
+def background_load(command, head_start_s):
+    """Runs a client for that long, and then for as long as the block, which it has to outlast."""
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as client:
+        try:
+            time.sleep(head_start_s)
+            yield
+            if client.poll() is not None:
+                sys.exit(f"{sys.argv[0]}: the load of {command[0]} has ended too early")
+        finally:
+            client.kill()
 
 
 @contextlib.contextmanager
