@@ -72,12 +72,12 @@ std::size_t MemtableLists::list_of(std::uint64_t head) const noexcept {
 }
 
 // What links to the first key whose first version is not before `key`: on level 0, and on each
-// other one.
-MemtableLists::Link* MemtableLists::place(List& list, const MemtableKey& key,
-                                          Link** on_levels) const noexcept {
-  Link* at = list.start();
+// other one up to that of `from`, which is before it.
+MemtableLists::Link* MemtableLists::place(Position from, const MemtableKey& key,
+                                          Link** on_levels) noexcept {
+  Link* at = from.at;
   const MemtableEntry* not_before = nullptr;  // mostly the next one on lower levels, too
-  for (int level = MemtableEntry::levels_max - 1; level >= 0; --level) {
+  for (int level = from.level; level >= 0; --level) {
     MemtableEntry* next = at[-level].load(std::memory_order_acquire);
     while (next != not_before && next != nullptr && next->is_before(key)) {
       at = next->links();
@@ -89,7 +89,7 @@ MemtableLists::Link* MemtableLists::place(List& list, const MemtableKey& key,
   return at;
 }
 
-void MemtableLists::prefetch(const std::vector<rocksdb::Slice>& keys) const noexcept {
+void MemtableLists::prefetch(const std::vector<rocksdb::Slice>& keys) const {
   for (const rocksdb::Slice& key : keys) {
     List& wanted = list(list_of(head_of(key)));
     __builtin_prefetch(&wanted);
@@ -102,14 +102,15 @@ void MemtableLists::prefetch(const std::vector<rocksdb::Slice>& keys) const noex
     __builtin_prefetch(first);
     __builtin_prefetch(reinterpret_cast<const char*>(first) + cache_line_bytes);
   }
-  prefetch_paths(keys);
+  search_long_lists(keys, nullptr);
 }
 
 void MemtableLists::announce(const std::vector<rocksdb::Slice>& keys) {
   coming_.clear();
   for (const rocksdb::Slice& key : keys) coming_.push_back(&list(list_of(head_of(key))));
-  next_coming_ = 0;
-  prefetch_paths(keys);
+  paths_.clear();
+  next_coming_ = next_path_ = 0;
+  search_long_lists(keys, &paths_);
 }
 
 // A few lines with each insert: of a burst the processor drops most. Each step tells where the next
@@ -134,19 +135,22 @@ void MemtableLists::announce(const std::vector<rocksdb::Slice>& keys) {
 }
 
 // Keys without a hash are in long lists, where each step tells where the next one lies. So they are
-// searched for side by side, a step of each in turn.
-void MemtableLists::prefetch_paths(const std::vector<rocksdb::Slice>& keys) const noexcept {
+// searched for side by side, a step of each in turn. Without `paths` that only fetches them.
+void MemtableLists::search_long_lists(const std::vector<rocksdb::Slice>& keys,
+                                      std::vector<Path>* paths) const {
   struct Search {
     const rocksdb::Slice* key;
     Link* at;
     int level;
     MemtableEntry* next;  // is being fetched
+    std::size_t path;
   };
   std::array<Search, fetched_together_max> searches;
   std::size_t count = 0;
   const auto go_on = [&](Search search) {
     for (; search.level >= 0; --search.level) {
       MemtableEntry* const next = search.at[-search.level].load(std::memory_order_acquire);
+      if (paths != nullptr) (*paths)[search.path].left_at[search.level] = search.at;
       if (next == nullptr || next == search.next) continue;
       __builtin_prefetch(next->links() - search.level);
       __builtin_prefetch(next->data());
@@ -156,10 +160,14 @@ void MemtableLists::prefetch_paths(const std::vector<rocksdb::Slice>& keys) cons
       return;
     }
   };
+  std::size_t begun = 0;
   for (auto key = keys.begin(); key != keys.end() || count > 0;) {
     for (; key != keys.end() && count < searches.size(); ++key) {
-      if (key->empty() || static_cast<std::uint8_t>((*key)[0]) == hashed_after_) continue;
-      go_on({&*key, list(list_of(head_of(*key))).start(), MemtableEntry::levels_max - 1, nullptr});
+      const std::uint64_t head = head_of(*key);
+      if (is_hashed(head)) continue;
+      List& wanted = list(list_of(head));
+      if (paths != nullptr) paths->push_back({&wanted});
+      go_on({&*key, wanted.start(), MemtableEntry::levels_max - 1, nullptr, begun++});
     }
     for (Search search : std::span(searches).first(std::exchange(count, 0))) {
       const bool is_before = MemtableKey::of(search.next->data()).bytes().compare(*search.key) < 0;
@@ -167,6 +175,23 @@ void MemtableLists::prefetch_paths(const std::vector<rocksdb::Slice>& keys) cons
       go_on(search);
     }
   }
+}
+
+// As low on the next announced path as the key is still there. Others that have been inserted since
+// may lie between, a whole batch of them if it is in order: those are passed on a higher level.
+MemtableLists::Position MemtableLists::resume_search(List& list, const MemtableKey& key,
+                                                     int level_min) noexcept {
+  if (is_hashed(key.head()) || next_path_ == paths_.size()) return {list.start()};
+  const Path& path = paths_[next_path_++];
+  if (path.list != &list) return {list.start()};
+  int level = level_min;
+  for (; level < MemtableEntry::levels_max - 1; ++level) {
+    const MemtableEntry* const next = path.left_at[level][-level].load(std::memory_order_relaxed);
+    if (next == nullptr || !next->is_before(key)) break;
+  }
+  Link* const at = path.left_at[level];
+  const bool is_too_far = at != list.start() && !MemtableEntry::with(at)->is_before(key);
+  return is_too_far ? Position{list.start()} : Position{at, level};
 }
 
 std::size_t MemtableLists::prefetch_ahead(const MemtableEntry& at,
@@ -213,7 +238,7 @@ void MemtableLists::insert(MemtableEntry* entry) noexcept {
   entry->head_ = key.head();
   const std::size_t index = list_of(key.head());
   Link* before[MemtableEntry::levels_max];
-  place(list(index), key, before);
+  place(resume_search(list(index), key, levels - 1), key, before);
   MemtableEntry* const first = before[0]->load(std::memory_order_relaxed);
   if (first != nullptr && MemtableKey::of(first->data()).is_version_of(key)) {
     entry->link_.store(first->newest_.load(std::memory_order_relaxed), std::memory_order_relaxed);
@@ -236,7 +261,7 @@ void MemtableLists::insert(MemtableEntry* entry) noexcept {
 
 MemtableEntry* MemtableLists::find(const MemtableKey& key) const noexcept {
   const std::size_t index = list_of(key.head());
-  MemtableEntry* at = newest_at(*place(list(index), key));
+  MemtableEntry* at = newest_at(*place({list(index).start()}, key));
   if (at == nullptr) return first_from(index + 1);
   while (at != nullptr && at->is_before(key)) at = after(at);
   return at;
@@ -244,7 +269,7 @@ MemtableEntry* MemtableLists::find(const MemtableKey& key) const noexcept {
 
 MemtableEntry* MemtableLists::find_before(const MemtableKey& key) const noexcept {
   const std::size_t index = list_of(key.head());
-  Link* const link = place(list(index), key);
+  Link* const link = place({list(index).start()}, key);
   MemtableEntry* before =
       link != list(index).start() ? MemtableEntry::with(link) : last_until(index);
   for (MemtableEntry* at = newest_at(*link); at != nullptr && at->is_before(key); at = after(at)) {

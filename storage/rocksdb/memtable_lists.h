@@ -12,6 +12,7 @@
 #pragma once
 #include <rocksdb/slice.h>
 
+#include <array>
 #include <atomic>
 #include <bit>
 #include <cstddef>
@@ -87,10 +88,9 @@ class MemtableLists {
 
   /// Has the processor fetch what find() will look at for these few keys (without numbers): all at
   /// once, where find() waits for one after the other.
-  void prefetch(const std::vector<rocksdb::Slice>& keys) const noexcept;
-  /// Tells which keys (without numbers) are inserted next, in their order, so that the processor
-  /// fetches ahead what insert() will look at. Wrong ones cost only time. From the inserting
-  /// thread.
+  void prefetch(const std::vector<rocksdb::Slice>& keys) const;
+  /// Tells which keys (without numbers) are inserted next, in their order, so that their places
+  /// are looked for ahead, many at once. Wrong ones cost only time. From the inserting thread.
   void announce(const std::vector<rocksdb::Slice>& keys);
 
   /// For who reads all entries in their order and has come to `at`. Each entry tells where the next
@@ -119,10 +119,22 @@ class MemtableLists {
     Link links[MemtableEntry::levels_max] = {};  // as an entry's: that of level 0 is the last
     Link* start() noexcept { return &links[MemtableEntry::levels_max - 1]; }
   };
+  /// How far a search has come: the start of a list, or the links of an entry that has this level.
+  struct Position {
+    Link* at;
+    int level = MemtableEntry::levels_max - 1;
+  };
+  /// Where a search has left each level. Entries never go, so it can always be taken up there.
+  struct Path {
+    const List* list = nullptr;
+    std::array<Link*, MemtableEntry::levels_max> left_at = {};
+  };
 
   inline void prefetch_coming() noexcept;
-  void prefetch_paths(const std::vector<rocksdb::Slice>& keys) const noexcept;
-  Link* place(List& list, const MemtableKey& key, Link** on_levels = nullptr) const noexcept;
+  void search_long_lists(const std::vector<rocksdb::Slice>& keys, std::vector<Path>* paths) const;
+  Position resume_search(List& list, const MemtableKey& key, int level_min) noexcept;
+  static Link* place(Position from, const MemtableKey& key, Link** on_levels = nullptr) noexcept;
+  bool is_hashed(std::uint64_t head) const noexcept { return head >> 56 == hashed_after_; }
   std::size_t list_of(std::uint64_t head) const noexcept;
   List& list(std::size_t index) const noexcept { return const_cast<List&>(lists_[index]); }
   static MemtableEntry* newest_at(const Link& link) noexcept;
@@ -136,6 +148,8 @@ class MemtableLists {
   std::vector<std::atomic<std::uint64_t>> in_use_;  // a bit for each list
   std::vector<List*> coming_;                       // of the keys of the last announce()
   std::size_t next_coming_ = 0;
+  std::vector<Path> paths_;  // of those of them that have no hash
+  std::size_t next_path_ = 0;
 };
 
 }  // namespace grey::storage

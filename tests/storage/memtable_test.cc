@@ -5,6 +5,7 @@
 #include <rocksdb/db.h>
 #include <rocksdb/snapshot.h>
 
+#include <algorithm>
 #include <atomic>
 #include <map>
 #include <memory>
@@ -141,10 +142,66 @@ TEST_P(MemtableTest, FindsAnyPlaceAsOfLongAgo) {
   }
 }
 
+/// As RocksDB makes them, each newer than the last; all heights are equally likely.
+class Entries {
+ public:
+  MemtableEntry* make(Bytes key) {
+    const std::uint64_t number = memory_.size();
+    for (int shift = 0; shift < 64; shift += 8) key += static_cast<char>(number >> shift);
+    const int levels = 1 + static_cast<int>(random_.below(MemtableEntry::levels_max));
+    const std::size_t bytes = MemtableEntry::overhead_bytes(levels) + 1 + key.size();
+    memory_.push_back(std::make_unique<char[]>(bytes));
+    MemtableEntry* const entry = MemtableEntry::make(memory_.back().get(), levels);
+    entry->data()[0] = static_cast<char>(key.size());
+    key.copy(entry->data() + 1, key.size());
+    return entry;
+  }
+
+ private:
+  Random random_{2};
+  std::vector<std::unique_ptr<char[]>> memory_;
+};
+
+/// Of a few kinds, so that lists are long, and from so few that many come again.
+std::vector<Bytes> some_names(Random& random) {
+  std::vector<Bytes> names(random.below(60));
+  const std::uint64_t near = random.below(5000), width = random.chance(0.5) ? 40 : 5000;
+  for (Bytes& name : names) {
+    name = "ahnnnz"[random.below(6)] + ("/tenant/" + std::to_string(near + random.below(width)));
+  }
+  if (random.chance(0.5)) std::ranges::sort(names);
+  if (random.chance(0.3)) std::ranges::reverse(names);
+  return names;
+}
+
+TEST(MemtableLists, KeysFindTheirPlacesWhateverWasAnnounced) {
+  MemtableLists lists('h', 6);
+  Entries entries;
+  std::map<MemtableKey, MemtableEntry*> model;
+  Random random(3);
+  for (int round = 0; round < 400; ++round) {
+    std::vector<Bytes> names = some_names(random);
+    if (random.chance(0.9)) lists.announce({names.begin(), names.end()});
+    if (random.chance(0.3)) names = some_names(random);
+    for (const Bytes& name : names) {
+      MemtableEntry* const entry = entries.make(name);
+      lists.insert(entry);
+      model.emplace(MemtableKey::of(entry->data()), entry);
+    }
+  }
+  MemtableEntry* at = lists.first();
+  for (const auto& [key, entry] : model) {
+    ASSERT_EQ(at, entry);
+    ASSERT_EQ(lists.find(key), entry);
+    at = lists.after(at);
+  }
+  EXPECT_EQ(at, nullptr);
+}
+
 TEST(MemtableLists, ReadersSeeAllThatWasThereWhenTheyBegan) {
   constexpr std::uint64_t count = 20'000;
   MemtableLists lists('h', 6);
-  std::vector<std::unique_ptr<char[]>> memory;
+  Entries entries;
   std::atomic<std::uint64_t> inserted = 0;
   const auto read = [&] {
     std::uint64_t at_least = 0;
@@ -162,15 +219,7 @@ TEST(MemtableLists, ReadersSeeAllThatWasThereWhenTheyBegan) {
   std::thread reader(read);
   Random random(1);
   for (std::uint64_t i = 0; i < count; ++i) {
-    Bytes key = some_key(random);
-    for (int shift = 0; shift < 64; shift += 8) key += static_cast<char>(i >> shift);
-    const int levels = 1 + static_cast<int>(random.below(MemtableEntry::levels_max));
-    const std::size_t bytes = MemtableEntry::overhead_bytes(levels) + 1 + key.size();
-    memory.push_back(std::make_unique<char[]>(bytes));
-    MemtableEntry* const entry = MemtableEntry::make(memory.back().get(), levels);
-    entry->data()[0] = static_cast<char>(key.size());
-    key.copy(entry->data() + 1, key.size());
-    lists.insert(entry);
+    lists.insert(entries.make(some_key(random)));
     inserted = i + 1;
   }
   reader.join();
