@@ -40,6 +40,8 @@ class BusyRanges {
 
   /// A write that would need no read if the range were busy. Returns whether it is.
   bool note_cold_write(RangeToken range, const Ballot& range_promise);
+  /// Has the processor fetch what that looks at.
+  [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { ranges_.fetch(range); }
   /// The range may have become heavier (scan_weight_of).
   void note_growth(RangeToken range, std::uint64_t weight);
   /// Its sums are needed, or what is stored is in doubt: it is not busy from here on, for a while.

@@ -111,6 +111,8 @@ class Replica {
   void fetch(std::span<const ByteView> keys) const;
   /// The same for the state of a range.
   [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { range_states_.fetch(range); }
+  /// The same for all that these requests need.
+  void fetch(std::span<const ReplicaRequest> requests) const;
   /// The answer to a READ, on the same terms.
   std::optional<ReplicaReply> read_at_once(const ReplicaRequest& request);
 
@@ -189,6 +191,13 @@ class Replica {
   };
   struct Entry {
     ByteView name() const noexcept { return key.packed; }
+    /// Has the processor fetch what it points to. The memory of a value that is replaced becomes
+    /// the next one's.
+    [[gnu::always_inline]] void fetch_parts() const noexcept {
+      __builtin_prefetch(name().data());
+      prefetch_bytes(state.accepted.value.view().data(), 0, 2 * cache_line_bytes);
+      state.accepted.value.fetch_owners();
+    }
 
     // What every request looks at is together at the begin: each line of memory may be a cache
     // miss.

@@ -1,5 +1,6 @@
 // Reads that need no waiting. They pass the gate by: nothing that they answer is behind it.
 #include <algorithm>
+#include <array>
 
 #include "base/prefetch.h"
 #include "cluster/store/replica.h"
@@ -39,12 +40,24 @@ std::optional<Replica::Sight> Replica::look(RangeToken range, ByteView key, bool
 
 void Replica::fetch(std::span<const ByteView> keys) const {
   for (const Entry* entry : entries_.fetch(keys)) {
-    if (entry == nullptr) continue;
-    const ByteView value = entry->state.accepted.value.view();
-    __builtin_prefetch(entry->key.packed.view().data());
-    __builtin_prefetch(value.data());
-    __builtin_prefetch(value.data() + std::min(value.size(), cache_line_bytes));
-    entry->state.accepted.value.fetch_owners();
+    if (entry != nullptr) entry->fetch_parts();
+  }
+}
+
+void Replica::fetch(std::span<const ReplicaRequest> requests) const {
+  std::array<ByteView, fetched_together_max> keys;
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    keys.at(i) = requests[i].key.packed;
+    range_states_.fetch(requests[i].range);
+  }
+  const auto entries = entries_.fetch({keys.data(), requests.size()});
+  leaves_.fetch(requests);  // while those come
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    if (entries[i] != nullptr) {
+      entries[i]->fetch_parts();
+    } else if (record_of(requests[i]) != nullptr) {
+      busy_.fetch(requests[i].range);
+    }
   }
 }
 

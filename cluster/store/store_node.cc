@@ -154,20 +154,16 @@ void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCal
 }
 
 void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {
-  std::array<ByteView, fetched_together_max> keys;
-  for (std::size_t i = 0; i < requests.size(); ++i) {
-    keys.at(i) = requests[i].key.packed;
-    ring_.fetch_place(requests[i].range);
-    coordinator_.fetch_place(requests[i].range);
-    replica_.ranges().fetch_place(requests[i].range);
+  for (const ReplicaRequest& next : requests) {
+    ring_.fetch_place(next.range);
+    coordinator_.fetch_place(next.range);
+    replica_.ranges().fetch_place(next.range);
   }
   for (const ReplicaRequest& next : requests) {
     ring_.fetch(next.range);
-    replica_.fetch(next.range);
     if (key_ballot_of(next) != nullptr) coordinator_.fetch(next.range);
   }
-  replica_.fetch({keys.data(), requests.size()});
-  replica_.leaves().fetch(requests);
+  replica_.fetch(requests);
 }
 
 // A blind write needs no more than its range as yet: the replica comes later, and fetches for
