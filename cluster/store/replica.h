@@ -111,7 +111,7 @@ class Replica {
   void fetch(std::span<const ByteView> keys) const;
   /// The same for the state of a range.
   [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { range_states_.fetch(range); }
-  /// The same for all that these requests need.
+  /// The same for all that these requests need, fetched_together_max at most.
   void fetch(std::span<const ReplicaRequest> requests) const;
   /// The answer to a READ, on the same terms.
   std::optional<ReplicaReply> read_at_once(const ReplicaRequest& request);
@@ -191,8 +191,7 @@ class Replica {
   };
   struct Entry {
     ByteView name() const noexcept { return key.packed; }
-    /// Has the processor fetch what it points to. The memory of a value that is replaced becomes
-    /// the next one's.
+    /// Has the processor fetch what it points to.
     [[gnu::always_inline]] void fetch_parts() const noexcept {
       __builtin_prefetch(name().data());
       prefetch_bytes(state.accepted.value.view().data(), 0, 2 * cache_line_bytes);
