@@ -223,7 +223,8 @@ void Node::drain(MonotonicTime deadline, Task done) {
 }
 
 void Node::end(Task done) {
-  has_closed_links_ = true;
+  // It closes the links itself: that its peers fall silent is no news.
+  if (watch_timer_ != 0) environment_.transport.cancel(std::exchange(watch_timer_, 0));
   links_->drain(environment_.transport.now());
   ended_ = std::move(done);
   end_timer_ = environment_.transport.schedule_after(settle_time_max, [this] {
@@ -382,7 +383,7 @@ void Node::watch_peers() {
                               " remembers of this one");
     }
     if (!peer.up && seen.up) sweeps_.on_peer_down(peer.node);
-    if (!peer.up && !has_closed_links_ && (seen.up || peer.why_down.code != seen.why)) {
+    if (!peer.up && (seen.up || peer.why_down.code != seen.why)) {
       const bool refused = is_refusal(peer.why_down.code);
       environment_.log.log(refused ? spdlog::level::err : spdlog::level::warn, "peer {}: {}: {}",
                            peer.node,

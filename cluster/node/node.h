@@ -167,7 +167,6 @@ class Node final : private rpc::RequestHandler {
   bool is_memory_old_ = false;  // a peer has met a later life of this node
   transport::TimerId watch_timer_ = 0;
   MonotonicTime watch_due_{};
-  bool has_closed_links_ = false;  // itself: that they are down is no news
   transport::TimerId end_timer_ = 0;
   Task ended_;
   metrics::LatencyHistogram loop_delay_;

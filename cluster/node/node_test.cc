@@ -1,7 +1,10 @@
 // Whole nodes in simulated time: who may connect, what clients may ask, and how a node ends.
 #include "cluster/node/node.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <spdlog/sinks/ringbuffer_sink.h>
+#include <spdlog/spdlog.h>
 
 #include "cluster/node/peer_messages.h"
 #include "cluster/node/testing/node_world.h"
@@ -244,6 +247,27 @@ TEST_P(NodeDrain, EveryRequestUnderWayIsAnswered) {
     EXPECT_NE(e.code, ErrorCode::ok);
     EXPECT_TRUE(e.answered || !e.sent) << error_name(e.code);
   }
+}
+
+// Its last sync is slow, so it is still there when the links that it has closed are down.
+TEST(NodeEnd, OthersWarnOfANodeThatHasLeftAndItWarnsOfNobody) {
+  NodeWorld w;
+  ASSERT_TRUE(w.start());
+  const auto warnings_of = [&](NodeId node) {
+    auto sink = std::make_shared<spdlog::sinks::ringbuffer_sink_st>(100);
+    w.process(node).log().sinks() = {sink};
+    w.process(node).log().set_level(spdlog::level::warn);
+    return sink;
+  };
+  const auto own = warnings_of(1), others = warnings_of(2);
+  w.put_until_busy();  // so it has sums to put back
+  storage::MemoryDiskOptions& disk = w.process(1).disk().options();
+  disk.sync_latency_min = disk.sync_latency_max = 2s;
+  w.process(1).terminate(10s);
+  w.world.run_for(20s);
+  ASSERT_FALSE(w.process(1).running());
+  EXPECT_THAT(own->last_formatted(), ::testing::IsEmpty());
+  EXPECT_THAT(others->last_formatted(), ::testing::Contains(::testing::HasSubstr("peer 1: lost")));
 }
 
 TEST(NodeFailure, AFailedSyncEndsTheNodeAndTheOthersGoOn) {

@@ -81,6 +81,7 @@ class NodeProcess {
   storage::MemoryDisk& disk() noexcept { return disk_; }
   const storage::Engine& engine() const { return *engine_; }  ///< While running.
   const storage::MemoryDisk& disk() const noexcept { return disk_; }
+  spdlog::logger& log() noexcept { return *log_; }  ///< Off, until a test listens.
   void check_invariants() const;
 
  private:
