@@ -34,6 +34,7 @@ void Process::start(cluster::ShardedNode& node, const transport::Endpoint& liste
     if (started) started = loaded();
     if (started && loops_.size() > 1) started = open_door(listen);
     if (!started) return fail_with(started.error());
+    is_serving_ = true;
     const std::string endpoint =
         (door_ ? door_->local_endpoint() : node_->shard(0).endpoint()).to_string();
     log_.logger().info("serving on {} (pid {})", endpoint, ::getpid());
@@ -89,7 +90,7 @@ void Process::on_signal(int signal) {
     log_.logger().log(spdlog::level::err, "SIGUSR2: the log's level is {} now", level);
     return;
   }
-  if (node_ == nullptr || std::exchange(stopping_, true)) {
+  if (!std::exchange(is_serving_, false)) {
     log_.logger().warn("stopping at once");
     return loops_.stop();
   }

@@ -26,7 +26,7 @@ class Process {
              std::move_only_function<Status()> loaded);
   void fail_with(Error error);
   /// SIGUSR2 switches the log between its level and debug. Any other ends the node in good order;
-  /// a second one does not wait.
+  /// a second one does not wait, nor does one that comes before the node serves.
   void on_signal(int signal);
   Status result() const { return result_; }
   /// The node has ended in good order, and nobody has asked for haste.
@@ -42,7 +42,7 @@ class Process {
   logging::NodeLog& log_;
   cluster::ShardedNode* node_ = nullptr;
   std::unique_ptr<transport::Listener> door_;  // for all loops, if there are several
-  bool stopping_ = false;
+  bool is_serving_ = false;                    // all is loaded, and no signal has come
   bool has_drained_ = false;
   Status result_;
   ServiceNotify manager_;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/check.h"
 #include "base/endian.h"
 
 namespace grey::cluster {
@@ -73,6 +74,7 @@ void ShardedNode::start(Node::Done done) {
 }
 
 void ShardedNode::stop(MonotonicTime deadline, Task done) {
+  GREY_CHECK(!started_);  // a shard that is still loading would begin to serve afterwards
   stopped_ = std::move(done);
   awaited_ = shards_.size();
   for (std::size_t i = shards_.size(); i-- > 0;) {

@@ -33,7 +33,7 @@ class ShardedNode {
 
   /// Starts all; `done` when every one serves, or with the first error.
   void start(Node::Done done);
-  /// Stops all in good order; nothing may be accepted any more.
+  /// Stops all in good order, once start() is done; nothing may be accepted any more.
   void stop(MonotonicTime deadline, Task done);
   void accept(std::size_t shard, std::unique_ptr<transport::Stream> stream) {
     shards_[shard]->accept(std::move(stream));

@@ -170,6 +170,25 @@ TEST(Admin, ANodeThatCannotWriteItsLastTablesEndsAsFailedAndLosesNothing) {
   EXPECT_TRUE(eventually([&] { return client.get("key", error).value == "value"; }, patience));
 }
 
+// The signal waits while the database is opened, and then mostly finds the shards loading.
+TEST(Admin, ANodeThatIsToldToEndWhileItStartsEnds) {
+  Scene scene(chosen_transport(), "cores: 2\n");
+  const dev::DevCluster::Node& node = scene.cluster.nodes()[0];
+  for (int life = 0; life < 10; ++life) {
+    const std::size_t before = log_of(scene, 1).size();
+    const auto said = [&] { return log_of(scene, 1).substr(before); };
+    ASSERT_TRUE(succeeded(scene.cluster.start(1)));
+    for (const auto end = std::chrono::steady_clock::now() + patience; said().empty();) {
+      ASSERT_LT(std::chrono::steady_clock::now(), end);
+    }
+    ASSERT_EQ(::kill(node.pid, SIGTERM), 0);
+    ASSERT_TRUE(eventually([&] { return !scene.cluster.reap().empty(); }, patience)) << said();
+    EXPECT_THAT(node.last_end, HasSubstr("status 0"));
+    const std::string log = said();
+    ASSERT_TRUE(!log.contains("draining") || log.find("serving on") < log.find("draining")) << log;
+  }
+}
+
 // ---- the log ----------------------------------------------------------------------------------
 
 TEST(NodeLog, IsJsonIfAskedAndItsLevelChangesWhileItRuns) {

@@ -52,7 +52,8 @@ class NodeProcess {
   void kill(transport::sim::PeersSee peers_see = transport::sim::PeersSee::reset);
   /// Killed at the n-th sync point from here (0: not at all any more); then calls `then`.
   void kill_at_sync_point(std::uint32_t countdown, std::function<void()> then);
-  /// SIGTERM: drains for at most `grace`, then the process ends in good order and `then` is called.
+  /// SIGTERM while it serves: drains for at most `grace`, then the process ends in good order and
+  /// `then` is called.
   void terminate(Duration grace, std::function<void()> then = {});
   /// Killed, and its disk is an empty one, or an old copy: the next start is that of `greyd init
   /// --replace`.
