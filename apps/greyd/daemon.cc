@@ -70,16 +70,23 @@ sigset_t block_signals() {
   return signals;
 }
 
-// Waits for blocked signals on a thread of its own; SIGUSR1 ends it.
+// Waits for blocked signals on a thread of its own; SIGUSR1 only wakes it, whoever sends that.
 class SignalThread {
  public:
   SignalThread(const sigset_t& signals, std::function<void(int)> on_signal) {
-    thread_ = std::thread([signals, on_signal = std::move(on_signal)] {
+    thread_ = std::thread([this, signals, on_signal = std::move(on_signal)] {
       int signal = 0;
-      while (sigwait(&signals, &signal) == 0 && signal != SIGUSR1) on_signal(signal);
+      while (sigwait(&signals, &signal) == 0) {
+        if (signal != SIGUSR1) {
+          on_signal(signal);
+        } else if (is_ending_) {
+          return;
+        }
+      }
     });
   }
   ~SignalThread() {
+    is_ending_ = true;
     pthread_kill(thread_.native_handle(), SIGUSR1);
     thread_.join();
   }
@@ -87,6 +94,7 @@ class SignalThread {
   SignalThread& operator=(const SignalThread&) = delete;
 
  private:
+  std::atomic<bool> is_ending_ = false;
   std::thread thread_;
 };
 

@@ -197,6 +197,7 @@ TEST(NodeLog, IsJsonIfAskedAndItsLevelChangesWhileItRuns) {
   const auto mentions = [&](const std::string& text) {
     return log_of(scene, 1).find(text) != std::string::npos;
   };
+  ASSERT_EQ(::kill(scene.cluster.nodes()[0].pid, SIGUSR1), 0);  // as rotators of logs do
   ASSERT_EQ(::kill(scene.cluster.nodes()[0].pid, SIGUSR2), 0);
   EXPECT_TRUE(eventually([&] { return mentions("level is debug now"); }, patience));
   ASSERT_EQ(::kill(scene.cluster.nodes()[0].pid, SIGUSR2), 0);
