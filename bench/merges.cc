@@ -128,7 +128,7 @@ class Model {
     return cluster::seal_in_parts(name, key, record).first.joined();
   }
 
-  // The record and the name, as in a busy range (ADR 0033).
+  // The record and the name, as in a busy range that has no room to remember it (ADR 0051).
   void put_batch() {
     rocksdb::WriteBatch batch;
     for (int i = 0; i < puts_a_batch; ++i) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "cluster/register/record_codec.h"
 #include "cluster/ring/ring.h"
 #include "sim/linearizability.h"
 #include "sim/message_runner.h"
@@ -105,7 +106,25 @@ class Run {
       if (++steps % 16 == 0) {
         for (const auto& node : nodes_) node->check_invariants();
       }
+      if (steps % 64 == 0 && !check_names()) return;
     }
+  }
+
+  // Listings go by the index: whatever a power cut leaves, a record has its name there.
+  bool check_names() {
+    for (std::uint32_t key = 0; key < profile_.keys; ++key) {
+      const cluster::KeyName name = key_name(key);
+      const Bytes record = cluster::record_storage_key(name);
+      const Bytes in_index = cluster::index_storage_key(name);
+      for (const auto& node : nodes_) {
+        const storage::MemoryDisk& disk = node->disk();
+        if (disk.durable(record) == nullptr || disk.durable(in_index) != nullptr) continue;
+        report_.violation = "node " + std::to_string(node->id()) + " has a record of key " +
+                            std::to_string(key) + " and not its name";
+        return false;
+      }
+    }
+    return true;
   }
 
   // What the comparison of ranges does: any key, through any node, at any time.

@@ -80,7 +80,9 @@ MemoryPlan divide(std::uint64_t budget, std::uint64_t peers, std::uint64_t value
   pool(Pool::engine) = engine;
   plan.block_cache_bytes = engine / 4;
   plan.memtable_bytes = engine / 4;
-  plan.read_results_bytes = engine / 4;
+  plan.written_names_bytes = engine / 5;
+  // The loops take them within a turn; beyond it readers only wait for that.
+  plan.read_results_bytes = engine / 20;
   // An eighth at most, and once more in the write that joins several. Each of three homes has a
   // value under way here, and may send its next before that is durable.
   plan.uncommitted_bytes = std::min(std::max(32 * mib, 6 * value_bytes_max), engine / 8);

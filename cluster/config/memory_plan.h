@@ -67,6 +67,7 @@ struct MemoryPlan {
   std::uint64_t memtable_bytes = 0;
   std::uint64_t read_results_bytes = 0;
   std::uint64_t uncommitted_bytes = 0;
+  std::uint64_t written_names_bytes = 0;  // the replica's, of what the index has
 };
 
 /// Fails with config_bad_value if the limits in `config` cannot all be kept at once; the

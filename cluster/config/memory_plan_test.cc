@@ -52,7 +52,8 @@ TEST(MemoryPlan, EverythingTogetherFitsIntoTheBudget) {
     const std::uint64_t state = plan.replica_cache_bytes + plan.marks_bytes +
                                 plan.connections_bytes + pool(plan, Pool::state);
     const std::uint64_t engine = plan.block_cache_bytes + plan.memtable_bytes +
-                                 plan.read_results_bytes + 2 * plan.uncommitted_bytes;
+                                 plan.read_results_bytes + plan.written_names_bytes +
+                                 2 * plan.uncommitted_bytes;
     ASSERT_LE(engine, pool(plan, Pool::engine));
     ASSERT_LE(windows + links + state + pool(plan, Pool::messages) + pool(plan, Pool::egress) +
                   plan.reply_values_bytes + pool(plan, Pool::engine),

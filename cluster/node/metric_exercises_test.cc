@@ -135,10 +135,27 @@ void values_are_large(Watcher& watcher) {
   watcher.pass(w, 1s);
 }
 
+/// The first node with the smallest budget that there is.
+void make_small(NodeWorld& w) {
+  NodeConfig small = testing::simulated_config(1, w.topology);
+  small.memory_budget_bytes = 128u << 20;
+  small.connections_max = 100;  // it has no room for the windows of more
+  w.processes[0] = std::make_unique<NodeProcess>(w.world, small, w.random.fork());
+}
+
+// And keys come again, more of them than the first node keeps in memory.
 void ranges_get_busy(Watcher& watcher) {
   NodeWorld w;
+  make_small(w);
   boot_all(w, watcher);
   w.put_until_busy();
+  const auto client = w.client_of(1);
+  const SharedBytes value(Bytes(500, 'v'));
+  for (int i = 0; i < 10'000; ++i) {
+    w.put(*client, "key" + std::to_string(i % 9'000), value, nullptr);
+    if (i % 100 < 99) continue;
+    ASSERT_TRUE(w.run_until_ended());
+  }
   watcher.look(w);
 }
 
@@ -396,14 +413,6 @@ void a_key_is_hot(Watcher& watcher) {
   const auto client = w.client_of(1);
   for (int i = 0; i < 10; ++i) w.put(*client, "key", nullptr);
   watcher.pass(w, 1s);
-}
-
-/// The first node with the smallest budget that there is.
-void make_small(NodeWorld& w) {
-  NodeConfig small = testing::simulated_config(1, w.topology);
-  small.memory_budget_bytes = 128u << 20;
-  small.connections_max = 100;  // it has no room for the windows of more
-  w.processes[0] = std::make_unique<NodeProcess>(w.world, small, w.random.fork());
 }
 
 // More than the queue to a peer holds, over a link too slow for it. Only one is: writes go at the

@@ -50,6 +50,7 @@ StoreNodeOptions store_options(const NodeConfig& config, const MemoryPlan& plan,
   options.replica.self = config.node;
   options.replica.process = {environment.incarnation, environment.process_nonce};
   options.replica.cache_bytes_max = plan.replica_cache_bytes;
+  options.replica.written_names = {plan.written_names_bytes, environment.hash_key};
   options.coordinator.reply_values_bytes_max = plan.reply_values_bytes;
   options.coordinator.marks_bytes_max = plan.marks_bytes;
   options.coordinator.operations_max = plan.operations_max;

@@ -52,6 +52,7 @@ struct NodeEnvironment {
   protocol::Secret client_secret = {};
   // Filled in by ShardedNode.
   std::uint64_t process_nonce = 0;  // see protocol::Hello
+  SipHash::Key hash_key = {};       // secret
   Shard shard = {};
   std::shared_ptr<ShardDirectory> shards = {};
 };

@@ -1,5 +1,6 @@
 #include "cluster/node/sharded_node.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -15,7 +16,10 @@ ShardedNode::ShardedNode(const NodeConfig& config, const Ring& ring, const NodeE
   for (const Place& place : others) places.push_back(place);
   const auto count = static_cast<std::uint16_t>(places.size());
   const auto directory = std::make_shared<ShardDirectory>(count);
-  const std::uint64_t nonce = load_be<std::uint64_t>(common.random_bytes().data()) | 1;
+  const auto drawn = common.random_bytes();
+  const std::uint64_t nonce = load_be<std::uint64_t>(drawn.data()) | 1;
+  SipHash::Key hash_key;
+  std::copy(drawn.end() - hash_key.size(), drawn.end(), hash_key.begin());
   Random seeds(common.seed);
   for (std::uint16_t i = 0; i < count; ++i) {
     loops_.push_back(&places[i].transport);
@@ -32,6 +36,7 @@ ShardedNode::ShardedNode(const NodeConfig& config, const Ring& ring, const NodeE
                                 .peer_secret = common.peer_secret,
                                 .client_secret = common.client_secret,
                                 .process_nonce = nonce,
+                                .hash_key = hash_key,
                                 .shard = {i, count},
                                 .shards = directory};
     shards_.push_back(

@@ -18,6 +18,7 @@ enum class PlantedBug : std::uint8_t {
   accept_ignores_promise,
   accept_ignores_range_promise,
   unread_accept_unchecked,
+  unread_key_has_name,
   accept_not_persisted,
   answered_before_durable,
   written_without_sync,

@@ -49,6 +49,11 @@ void BusyRanges::interrupt(RangeToken token) {
   found->second.not_before = executor_.now() + options_.pause;
 }
 
+bool BusyRanges::is_busy(RangeToken token) const noexcept {
+  const auto* const found = ranges_.find(token);
+  return found != nullptr && found->second.is_busy;
+}
+
 std::size_t BusyRanges::count() const noexcept {
   return static_cast<std::size_t>(
       std::ranges::count_if(ranges_, [](const auto& range) { return range.second.is_busy; }));

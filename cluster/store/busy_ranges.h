@@ -47,6 +47,7 @@ class BusyRanges {
   /// Its sums are needed, or what is stored is in doubt: it is not busy from here on, for a while.
   void interrupt(RangeToken range);
 
+  bool is_busy(RangeToken range) const noexcept;
   std::size_t count() const noexcept;
 
  private:

@@ -142,6 +142,41 @@ TEST_F(BusyRangesTest, AKeyThatWasFoundFaultyHasNoVoteUntilItIsMended) {
   EXPECT_EQ(await(accept("key 0", next())).error, ErrorCode::storage_corrupt);
 }
 
+TEST_F(BusyRangesTest, ANameIsWrittenOnceInALife) {
+  for (int life = 0; life < 2; ++life) {
+    write(50);
+    ASSERT_TRUE(is_busy());
+    write(100);
+    const std::uint64_t spared = replica_->counters().names_spared;
+    EXPECT_LE(spared, 50 - (options_.busy.writes_min - 1));  // those since it has become busy
+    write(100);
+    EXPECT_EQ(replica_->counters().names_spared, spared + 100);
+    rest_and_reboot();
+  }
+}
+
+TEST_F(BusyRangesTest, AKeyThatWasPurgedGetsItsNameAgain) {
+  const Bytes in_index = index_storage_key(name_of("key 99"));
+  write(100);
+  await(remove("key 99", next()));
+  answer(raise_floor(at(2)));
+  ASSERT_FALSE(stored(in_index));
+  for (int i = 0; i < 100; ++i) await(accept("key " + std::to_string(i), at(3, ++sequence_)));
+  ASSERT_TRUE(is_busy());
+  EXPECT_TRUE(stored(in_index));
+}
+
+TEST_F(BusyRangesTest, SoDoesOneThatWasFaultyAndThatNoOtherReplicaHad) {
+  const Bytes in_index = index_storage_key(name_of("key 99"));
+  write(100);
+  ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name_of("key 99")), random_));
+  answer(ask("key 99", RestoreRequest{}));
+  ASSERT_FALSE(stored(in_index));
+  write(100);
+  ASSERT_TRUE(is_busy());
+  EXPECT_TRUE(stored(in_index));
+}
+
 TEST_F(BusyRangesTest, ARangeThatAwaitsAPurgeKeepsItsSums) {
   await(remove("k", next()));
   write(100);

@@ -229,7 +229,7 @@ void Replica::write_record(Entry& entry, bool created, RangeToken range) {
   const Digest digest =
       put_sealed(open_batch_, entry.key, record_key_, entry.state.accepted, sealed_);
   leaves_.change(range, entry.key, std::exchange(entry.digest, digest), digest);
-  if (created) open_batch_.put(index_storage_key(entry.key), {});
+  if (created) write_name(entry.key, range);
   if (entry.state.accepted.kind == RecordKind::tombstone) {
     open_batch_.put(tombstone_storage_key(entry.key), {});
     entry.tombstone_stored = true;
@@ -246,9 +246,25 @@ void Replica::write_record(Entry& entry, bool created, RangeToken range) {
   entry.changed_in = join_batch();
 }
 
+// In a busy range the key may only seem to be new. A name that is known went with this batch or an
+// earlier one, so it is durable no later than the record.
+void Replica::write_name(const KeyName& key, RangeToken range) {
+  if (busy_.is_busy(range) &&
+      (!written_names_.insert(key.packed) || options_.bugs.has(PlantedBug::unread_key_has_name))) {
+    ++counters_.names_spared;
+    return;
+  }
+  open_batch_.put(index_storage_key(key), {});
+}
+
+void Replica::remove_name(const KeyName& key) {
+  written_names_.erase(key.packed);
+  open_batch_.remove(index_storage_key(key));
+}
+
 void Replica::drop_record(Entry& entry) {
   open_batch_.remove(record_storage_key(entry.key));
-  open_batch_.remove(index_storage_key(entry.key));
+  remove_name(entry.key);
   open_batch_.remove(tombstone_storage_key(entry.key));
   entry.tombstone_stored = false;
   if (std::exchange(entry.promise_stored, false)) {

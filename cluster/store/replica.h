@@ -28,6 +28,7 @@
 #include "cluster/store/leaf_keeper.h"
 #include "cluster/store/stored_key.h"
 #include "cluster/store/tombstone_keeper.h"
+#include "cluster/store/written_names.h"
 #include "metrics/histogram.h"
 #include "storage/engine.h"
 #include "transport/executor.h"
@@ -60,6 +61,7 @@ struct ReplicaOptions {
   /// The same for ranges with any of these tokens only: files with some of their records are gone.
   std::vector<Span> tokens_lost = {};
   BusyRangeOptions busy = {};
+  WrittenNamesOptions written_names = {};
   [[no_unique_address]] PlantedBugs bugs;
 };
 
@@ -69,6 +71,7 @@ struct ReplicaCounters {
   std::uint64_t cache_hits = 0;
   std::uint64_t cache_misses = 0;
   std::uint64_t unread_accepts = 0;  // neither of the two: the key's state was not needed
+  std::uint64_t names_spared = 0;    // of those: the index was known to have the name
   std::uint64_t commits = 0;         // batches handed to the engine
   std::uint64_t changes = 0;         // register changes in them
   std::uint64_t large_values = 0;    // written beside them
@@ -178,6 +181,7 @@ class Replica {
   const RangeMap<HeldRange>& ranges() const noexcept { return range_states_; }
   const ReplicaCounters& counters() const noexcept { return counters_; }
   std::size_t cached_bytes() const noexcept { return cached_bytes_; }
+  std::size_t written_names_bytes() const noexcept { return written_names_.memory_bytes(); }
   /// Requests that wait for the engine.
   std::size_t waiting() const noexcept { return loading_ + gated_.size(); }
   /// Replaces ReplicaOptions::waiting_max; who waits already is not turned away.
@@ -247,7 +251,9 @@ class Replica {
   void drop_cached(Token token);
   void write_promise(Entry& entry);
   void write_record(Entry& entry, bool created, RangeToken range);
+  void write_name(const KeyName& key, RangeToken range);
   void drop_record(Entry& entry);
+  void remove_name(const KeyName& key);
   void write_large_record(Entry& entry, bool created, RangeToken range, ReplicaReply&& answer,
                           ReplyCallback&& reply);
   void on_large_written(ByteView packed, const Digest& digest, RangeToken range,
@@ -317,6 +323,7 @@ class Replica {
   GatedAnswers gated_;
   LeafKeeper leaves_;
   BusyRanges busy_;
+  WrittenNames written_names_{options_.written_names};
   TombstoneKeeper tombstones_;
   FaultListener on_fault_;
   KnownLives lives_{options_.self};

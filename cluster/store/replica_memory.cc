@@ -190,7 +190,7 @@ void Replica::erase(Entry& entry, RangeToken range) {
   entry.value_left_out = false;
   entry.promise_stored = false;
   open_batch_.remove(record_storage_key(entry.key));
-  open_batch_.remove(index_storage_key(entry.key));
+  remove_name(entry.key);
   open_batch_.remove(promise_storage_key(entry.key));
   open_batch_.remove(tombstone_storage_key(entry.key));
   entry.tombstone_stored = false;

@@ -11,6 +11,7 @@ static constexpr BugEntry bugs[] = {
     {PlantedBug::accept_ignores_promise, "accept_ignores_promise", 3, "contention"},
     {PlantedBug::accept_ignores_range_promise, "accept_ignores_range_promise", 3, "home"},
     {PlantedBug::unread_accept_unchecked, "unread_accept_unchecked", 3, "busy"},
+    {PlantedBug::unread_key_has_name, "unread_key_has_name", 3, "busy"},
     {PlantedBug::accept_not_persisted, "accept_not_persisted", 3, "contention"},
     {PlantedBug::answered_before_durable, "answered_before_durable", 3, "contention"},
     {PlantedBug::written_without_sync, "written_without_sync", 3, "contention"},
