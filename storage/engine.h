@@ -26,8 +26,11 @@
 namespace grey::storage {
 
 enum class Durability : std::uint8_t {
-  sync,     // completion means: on stable storage
-  buffered  // completion means: accepted, in order, ahead of any later sync commit
+  sync,      // completion means: on stable storage
+  buffered,  // completion means: accepted, in order, ahead of any later sync commit
+  /// As sync, for who builds on batches that have not completed yet: once a chained commit has
+  /// failed, all later ones of the engine and its ports fail as it did, and are not applied.
+  chained
 };
 
 struct KeyValue {

@@ -295,6 +295,7 @@ void Replica::flush_soon() {
   });
 }
 
+// A batch builds on those before: a record on its name, and on its leaf's being off the disk.
 void Replica::flush() {
   flush_posted_ = false;
   if (failed_) return;
@@ -306,7 +307,7 @@ void Replica::flush() {
   const bool forgets_to_sync = options_.bugs.has(PlantedBug::written_without_sync);
   engine_.commit(
       std::exchange(open_batch_, {}),
-      forgets_to_sync ? storage::Durability::buffered : storage::Durability::sync,
+      forgets_to_sync ? storage::Durability::buffered : storage::Durability::chained,
       [this, alive = std::weak_ptr(alive_), number, bytes, began = executor_.now()](Status status) {
         if (alive.expired()) return;
         uncommitted_bytes_ -= bytes;

@@ -361,6 +361,26 @@ TEST_F(ReplicaFaults, AFullDiskIsFatalAndAnswersNothing) {
   EXPECT_FALSE(lost->reply.has_value());
 }
 
+// Found by the simulator: seeds 244 and 465 of the profile wide.
+TEST_F(ReplicaFaults, NoBatchPassesOneThatFoundNoRoom) {
+  answer(read("k"));
+  const auto commit = [&](ByteView key, const Ballot& ballot, double full_chance) {
+    disk_.options().commit_full_chance = full_chance;
+    const std::uint64_t commits = replica_->counters().commits;
+    accept(key, ballot);
+    while (replica_->counters().commits == commits) ASSERT_TRUE(executor_.run_one());
+  };
+  disk_.options().sync_latency_min = disk_.options().sync_latency_max = milliseconds(10);
+  commit("other", at(2), 0);  // the refusal is told behind its sync
+  commit("k", at(2), 1);      // with the name
+  commit("k", at(3), 0);
+  run();
+  EXPECT_EQ(fatal_, std::vector{ErrorCode::storage_full});
+  reboot();
+  EXPECT_FALSE(stored(index_storage_key(name_of("k"))));
+  EXPECT_FALSE(stored(record_storage_key(name_of("k"))));
+}
+
 // ---- at random --------------------------------------------------------------------------------
 
 // Random requests on few keys, a cache that holds almost nothing, slow reads and syncs, writes that

@@ -54,6 +54,10 @@ void MemoryEngine::commit(WriteBatch batch, Durability durability, CommitCallbac
   ++disk_.counters_.commits;
   counters_.commit_bytes += batch.size_bytes();
   Commit commit{0, durability, refusal(batch), std::move(done)};
+  if (durability == Durability::chained) {
+    if (chain_) chain_ = commit.status;
+    commit.status = chain_;
+  }
   if (commit.status && !failed_) {
     commit.sequence = disk_.append(std::move(batch));
     if (disk_.random_.chance(disk_.options_.early_visibility_chance)) {
@@ -85,7 +89,7 @@ void MemoryEngine::start_group_soon() {
 void MemoryEngine::start_group() {
   group_.swap(queue_);
   const bool wants_sync = !failed_ && std::ranges::any_of(group_, [](const Commit& commit) {
-    return commit.status && commit.durability == Durability::sync;
+    return commit.status && commit.durability != Durability::buffered;
   });
   if (!wants_sync) return finish_group(/*synced=*/false);
   ++disk_.counters_.syncs;

@@ -66,6 +66,7 @@ class MemoryEngine final : public Engine {
   std::vector<Commit> queue_;  // waiting for the next group
   std::vector<Commit> group_;  // being synced
   bool busy_ = false;          // a group is under way or about to start
+  Status chain_;               // why the first chained commit was refused
   bool failed_ = false;        // a sync failed: nothing is accepted any more
   EngineCounters counters_;
 };

@@ -65,7 +65,8 @@ Status Committer::stop() {
   return apply_what_loop_wrote();
 }
 
-void Committer::commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, CommitCallback done) {
+void Committer::commit(WriteBatch batch, Durability durability, std::shared_ptr<Mailbox> mailbox,
+                       CommitCallback done) {
   for (std::size_t i = 0; i < batch.changes().size(); ++i) {
     const auto& value = batch.changes()[i].value;
     if (value && value->starts_with(value_mark)) {
@@ -73,7 +74,12 @@ void Committer::commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, Commi
     }
   }
   mailbox->expect();
-  enqueue({std::move(batch), std::move(mailbox), std::move(done), {}});
+  enqueue({std::move(batch),
+           std::move(mailbox),
+           std::move(done),
+           {},
+           {},
+           durability == Durability::chained});
 }
 
 Status Committer::commit_reference(ByteView key, Bytes stored) {
@@ -186,6 +192,7 @@ void Committer::run() {
       take_group();
     }
     if (applied) refuse_growth();
+    refuse_chained();
     const Status written = applied ? write_group() : applied;
     open_loop_file();
     count_group();
@@ -223,6 +230,14 @@ void Committer::refuse_growth() {
     const bool grows = std::ranges::any_of(entry.batch.changes(),
                                            [](const auto& c) { return c.value.has_value(); });
     if (entry.refusal && entry.mailbox && grows) entry.refusal = room;
+  }
+}
+
+void Committer::refuse_chained() {
+  for (auto& entry : group_) {
+    if (!entry.is_chained) continue;
+    if (chain_) chain_ = entry.refusal;
+    entry.refusal = chain_;
   }
 }
 
@@ -371,6 +386,7 @@ void Committer::deliver(const Status& status) {
       if (entry.mailbox != mailbox) continue;
       Status outcome = std::move(entry.refusal);
       if (outcome) outcome = status;
+      if (!outcome && entry.is_chained && chain_) chain_ = outcome;
       if (!mailbox) {
         entry.done(std::move(outcome));
         continue;

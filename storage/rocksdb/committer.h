@@ -63,10 +63,11 @@ class Committer {
   /// answered, and the journal may still be written.
   Status finish();
 
-  /// Queues a commit. Beyond the queue's limit it is refused: it keeps its place in the order of
-  /// completions and completes with overloaded. From the thread of the executor that `mailbox`
-  /// delivers to; several executors may commit at the same time.
-  void commit(WriteBatch batch, std::shared_ptr<Mailbox> mailbox, CommitCallback done);
+  /// Queues a commit; all are synced. Beyond the queue's limit it is refused: it keeps its place in
+  /// the order of completions and completes with overloaded. From the thread of the executor that
+  /// `mailbox` delivers to; several executors may commit at the same time.
+  void commit(WriteBatch batch, Durability durability, std::shared_ptr<Mailbox> mailbox,
+              CommitCallback done);
 
   /// Commits what the engine itself stores for a key, and waits for it. It is small, and refused
   /// for no limit. From any thread but those of executors.
@@ -99,6 +100,7 @@ class Committer {
     CommitCallback done;
     Status refusal;                    // why it is not to be written
     std::vector<Bytes> expected = {};  // of rewrite(): what the keys are to have
+    bool is_chained = false;
     bool suits_loop = false;
   };
 
@@ -122,6 +124,7 @@ class Committer {
   void run();
   Status apply_what_loop_wrote();
   void refuse_growth();
+  void refuse_chained();
   void drop_replaced(Entry& entry);
   Status write_group();
   Status write();
@@ -154,6 +157,7 @@ class Committer {
 
   // Theirs whose turn it is.
   std::vector<Entry> group_;
+  Status chain_;  // why the first chained commit has failed
   std::size_t group_bytes_ = 0;
   rocksdb::SequenceNumber flush_noted_ = 0;  // by the journal
   rocksdb::WriteBatch merged_;

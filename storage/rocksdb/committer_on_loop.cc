@@ -42,7 +42,7 @@ bool Committer::loop_may_write() const {
   return loop_ != nullptr && loop_file_ != nullptr && !queue_.empty() && queued_unsuited_ == 0 &&
          room_.knows_of_room() && flush_noted_ == to_.flushes.flushed() &&
          unapplied_.bytes() + queued_bytes_ <= unapplied_bytes_max && health_->is_well() &&
-         to_.journal.has_room(queued_bytes_);  // which is more than the changes take
+         chain_ && to_.journal.has_room(queued_bytes_);  // which is more than the changes take
 }
 
 /// Mutex held.

@@ -115,8 +115,8 @@ class RocksDbEngine::Port final : public Engine {
   Port(const Port&) = delete;
   Port& operator=(const Port&) = delete;
 
-  void commit(WriteBatch batch, Durability /*all are synced*/, CommitCallback done) override {
-    parts_.committer->commit(std::move(batch), mailbox_, std::move(done));
+  void commit(WriteBatch batch, Durability durability, CommitCallback done) override {
+    parts_.committer->commit(std::move(batch), durability, mailbox_, std::move(done));
   }
   void put_large(Bytes key, ValueJob make, CommitCallback done) override {
     parts_.large_writer->submit(mailbox_, [&puts = *parts_.large_puts, key = std::move(key),

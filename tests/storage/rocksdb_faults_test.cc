@@ -28,6 +28,58 @@ TEST_F(RocksDbFaults, ANearlyFullDiskRefusesCommitsUntilThereIsRoomAgain) {
   EXPECT_TRUE(holds(4));
 }
 
+/// Commits that build on one another, as a replica's do.
+class RocksDbChain : public RocksDbFixture {
+ protected:
+  RocksDbChain() { options_.journal_bytes_max = 8 * 16384; }
+
+  /// No `size`: it is removed.
+  void start_chained(int number, std::optional<std::size_t> size) {
+    const Bytes key = "n" + std::to_string(number);
+    WriteBatch batch;
+    size ? batch.put(key, Bytes(*size, 'v')) : batch.remove(key);
+    engine_->commit(std::move(batch), Durability::chained, [this](const Status& status) {
+      outcomes_.push_back(status ? ErrorCode::ok : status.error().code);
+    });
+  }
+  ErrorCode chained(int number, std::optional<std::size_t> size = 10) {
+    const std::size_t before = outcomes_.size();
+    start_chained(number, size);
+    await_outcomes(before + 1);
+    return outcomes_.back();
+  }
+};
+
+TEST_F(RocksDbChain, NothingPassesOneThatFoundNoRoom) {
+  EXPECT_EQ(commit(1), ErrorCode::ok);
+  EXPECT_EQ(chained(2), ErrorCode::ok);
+  disk_->set_free_bytes(options_.free_bytes_min - 1);
+  start_chained(3, 256 << 10);
+  start_chained(1, std::nullopt);
+  await_outcomes(4);
+  EXPECT_EQ(outcomes_[2], ErrorCode::storage_full);
+  EXPECT_EQ(outcomes_[3], ErrorCode::storage_full) << "although it only deletes";
+  disk_->set_free_bytes(options_.free_bytes_min);
+  EXPECT_EQ(commit(4), ErrorCode::ok);
+  EXPECT_EQ(chained(5), ErrorCode::storage_full);
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  EXPECT_TRUE(holds(1));
+  EXPECT_FALSE(holds(5));
+  EXPECT_EQ(chained(6), ErrorCode::ok);
+}
+
+TEST_F(RocksDbChain, NorOneWhoseGroupCouldNotBeWritten) {
+  disk_->set({.suffix = ".journal-part", .allocate = IOStatus::NoSpace("No space left on device")});
+  int number = 0;
+  while (number < 100 && chained(++number, 2000) == ErrorCode::ok) {
+  }
+  ASSERT_EQ(outcomes_.back(), ErrorCode::storage_full);
+  disk_->heal();
+  EXPECT_EQ(commit(1000), ErrorCode::ok);
+  EXPECT_EQ(chained(1001), ErrorCode::storage_full);
+  EXPECT_FALSE(holds(1001));
+}
+
 TEST_F(RocksDbFaults, SmallCommitsNoticeANearlyFullDiskAfterAFewHundredKiB) {
   EXPECT_EQ(commit(0), ErrorCode::ok);
   disk_->set_free_bytes(options_.free_bytes_min - 1);
