@@ -177,6 +177,20 @@ TEST_F(BusyRangesTest, SoDoesOneThatWasFaultyAndThatNoOtherReplicaHad) {
   EXPECT_TRUE(stored(in_index));
 }
 
+TEST_F(BusyRangesTest, APurgeTakesAPromiseThatWasNeverRead) {
+  prepare("k", next());
+  options_.cache_bytes_max = 1u << 20;
+  rest_and_reboot();
+  write(100);
+  const std::uint64_t unread = replica_->counters().unread_accepts;
+  ASSERT_TRUE(await(accept("k", next())).granted);
+  ASSERT_EQ(replica_->counters().unread_accepts, unread + 1);
+  await(remove("k", next()));
+  answer(raise_floor(at(2)));
+  ASSERT_FALSE(stored(record_storage_key(name_of("k"))));
+  EXPECT_FALSE(stored(promise_storage_key(name_of("k"))));
+}
+
 TEST_F(BusyRangesTest, ARangeThatAwaitsAPurgeKeepsItsSums) {
   await(remove("k", next()));
   write(100);

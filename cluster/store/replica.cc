@@ -220,7 +220,7 @@ void Replica::write_promise(Entry& entry) {
   Bytes value =
       seal(key, encode_promise(entry.state.promised, storage::record_frame_bytes), promise_version);
   open_batch_.put(key, std::move(value));
-  entry.promise_stored = true;
+  entry.promise = Stored::yes;
   entry.changed_in = join_batch();
 }
 
@@ -239,9 +239,9 @@ void Replica::write_record(Entry& entry, bool created, RangeToken range) {
   }
   // Accepting promised the same ballot, so a promise record of its own has nothing more to say; but
   // one above a record that was learnt has.
-  if (entry.state.promised == entry.state.accepted.ballot &&
-      std::exchange(entry.promise_stored, false)) {
+  if (entry.promise == Stored::yes && entry.state.promised == entry.state.accepted.ballot) {
     open_batch_.remove(promise_storage_key(entry.key));
+    entry.promise = Stored::no;
   }
   entry.changed_in = join_batch();
 }
@@ -267,7 +267,7 @@ void Replica::drop_record(Entry& entry) {
   remove_name(entry.key);
   open_batch_.remove(tombstone_storage_key(entry.key));
   entry.tombstone_stored = false;
-  if (std::exchange(entry.promise_stored, false)) {
+  if (std::exchange(entry.promise, Stored::no) != Stored::no) {
     open_batch_.remove(promise_storage_key(entry.key));
   }
   entry.changed_in = join_batch();
@@ -368,6 +368,7 @@ Replica::Entry& Replica::entry_for(const ReplicaRequest& request) {
   cached_bytes_ += size_of(entry);
   if (may_stay_unread(request)) {
     ++counters_.unread_accepts;
+    entry.promise = Stored::unknown;
   } else {
     ++counters_.cache_misses;
     load(entry);

@@ -193,6 +193,7 @@ class Replica {
     ReplicaRequest request;
     ReplyCallback reply;
   };
+  enum class Stored : std::uint8_t { no, yes, unknown };  // the last: the key was not read
   struct Entry {
     ByteView name() const noexcept { return key.packed; }
     /// Has the processor fetch what it points to.
@@ -210,7 +211,7 @@ class Replica {
     /// Calls to the engine that the key's requests wait for: while it is loaded, and while a
     /// large value is written or read.
     std::uint8_t calls_open = 0;
-    bool promise_stored = false;    // a promise record of its own is in the engine
+    Stored promise = Stored::no;    // a record of its own in the engine
     bool tombstone_stored = false;  // the engine has an entry that says that it is one
     bool value_left_out = false;    // only the engine has it
     bool is_old = false;            // it is in old_

@@ -106,7 +106,7 @@ void Replica::take_loaded(StoredKey& stored) {
   entry.state = {stored.promised.value_or(Ballot()), std::move(stored.accepted.record)};
   entry.digest = stored.accepted.digest;
   entry.value_left_out = stored.value_left_out;
-  entry.promise_stored = stored.promised.has_value();
+  entry.promise = stored.promised ? Stored::yes : Stored::no;
   entry.tombstone_stored = entry.state.accepted.kind == RecordKind::tombstone;
   entry.calls_open = 0;
   cached_bytes_ += size_of(entry);

@@ -188,7 +188,7 @@ void Replica::erase(Entry& entry, RangeToken range) {
   entry.state = {};
   entry.digest = {};
   entry.value_left_out = false;
-  entry.promise_stored = false;
+  entry.promise = Stored::no;
   open_batch_.remove(record_storage_key(entry.key));
   remove_name(entry.key);
   open_batch_.remove(promise_storage_key(entry.key));
