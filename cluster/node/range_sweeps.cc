@@ -192,11 +192,14 @@ void RangeSweeps::on_compared(std::size_t index, Result<ComparedRange> found) {
   if (!found || pair.is_outdated) return finish(index, retry_delay);
   if (missed_.contains(pair.state.peer)) pair.differences.forget();  // hints cannot be relied on
   const auto [is_in_sync, doubtful] = pair.differences.judge(*found);
-  for (const Span& leaf : doubtful) store_.doubt_sum(pair.state.range, leaf.first);
   const Duration wait = wait_after(pair, *found, is_in_sync);
   note(pair, *found, is_in_sync);
   // Also what seems to be under way: it is little, and nobody looks again for hours.
-  auto missed = cluster::tell_missed(found->keys, store_.ring().topology().epoch, pair.state.range);
+  const std::uint64_t epoch = store_.ring().topology().epoch;
+  auto missed = cluster::tell_missed(found->keys, epoch, pair.state.range);
+  // Nobody knows whose sum is the wrong one.
+  for (const Span& tokens : doubtful) store_.doubt_sums(pair.state.range, tokens);
+  tell_doubtful(doubtful, epoch, pair.state.range, missed);
   hand_over(std::make_shared<Sweep>(index, *std::move(found), std::move(missed), wait));
 }
 

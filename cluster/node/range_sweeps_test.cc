@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "cluster/node/testing/node_world.h"
+#include "storage/testing/test_executor.h"
 
 namespace grey::cluster {
 namespace {
@@ -96,6 +97,38 @@ TEST_F(RangeSweepsTest, InSyncIsSaidOnlyOfWhatWasCompared) {
   }
   w_.process(3).boot();
   ASSERT_TRUE(w_.world.run_until([&] { return all_in_sync(); }, 20s));
+  EXPECT_TRUE(all_equal());
+}
+
+// Whichever side compares: a node is the one that is asked, by both others, in a third of its
+// ranges.
+TEST_F(RangeSweepsTest, SumsThatAreWrongAreCountedAnew) {
+  testing::NodeProcess& third = w_.process(3);
+  const auto write_and_stop = [&](transport::sim::HostId host, const std::string& prefix) {
+    write(1, host, prefix, 200);
+    ASSERT_TRUE(w_.world.run_until([&] { return all_in_sync() && all_equal(); }, 20s));
+    third.terminate(1s);
+    ASSERT_TRUE(w_.world.run_until([&] { return !third.running(); }, 10s));
+  };
+  write_and_stop(50, "early ");
+  const auto [first, last] = leaf_storage_bounds({0, ~Token{0}});
+  storage::WriteBatch old_leaves;
+  for (const auto& leaf : third.disk().scan_durable(first, last, storage::whole_value).entries) {
+    old_leaves.put(leaf.key, leaf.value);
+  }
+  third.boot();
+  write_and_stop(51, "late ");
+  {
+    storage::TestExecutor executor;
+    storage::MemoryEngine engine(third.disk(), executor);
+    engine.commit(std::move(old_leaves), storage::Durability::sync, [](const Status&) {});
+    executor.run_until_idle();
+  }
+  third.boot();
+  ASSERT_TRUE(w_.world.run_until([&] { return w_.joined(); }, 10s));
+  ASSERT_FALSE(all_equal());
+  ASSERT_TRUE(w_.world.run_until([&] { return all_in_sync(); }, 60s))
+      << open(1) + open(2) + open(3);
   EXPECT_TRUE(all_equal());
 }
 

@@ -39,6 +39,14 @@ std::vector<MissedRequest> tell_missed(const std::vector<KeyDifference>& differe
   return requests;
 }
 
+void tell_doubtful(const std::vector<Span>& doubtful, std::uint64_t epoch, RangeToken range,
+                   std::vector<MissedRequest>& requests) {
+  for (std::size_t i = 0; i < doubtful.size(); ++i) {
+    if (i % repair_limit::key_spans == 0) requests.push_back({epoch, range, {}});
+    requests.back().spans.push_back({doubtful[i], {}});
+  }
+}
+
 void encode(const MissedRequest& request, Bytes& out) {
   msgpack::Writer writer(out);
   writer.array(1).array(3).uint(request.epoch).uint(request.range).array(request.spans.size());

@@ -41,6 +41,17 @@ TEST(MissedKeys, AreToldInMessagesOfBoundedSize) {
   EXPECT_EQ(keys, differences.size());
 }
 
+TEST(MissedKeys, AndSoAreDoubtfulSumsAsSpansWithoutKeys) {
+  std::vector<MissedRequest> requests = tell_missed({theirs_only(8, {1, 5})}, 2, 42);
+  tell_doubtful({}, 2, 42, requests);
+  EXPECT_EQ(requests.size(), 1u);
+  tell_doubtful(std::vector(repair_limit::key_spans + 1, Span{6, 9}), 2, 42, requests);
+  ASSERT_EQ(requests.size(), 3u);
+  EXPECT_EQ(decode_missed_request(bytes_of(requests[1]))->spans.size(), repair_limit::key_spans);
+  EXPECT_EQ(decode_missed_request(bytes_of(requests[2]))->spans,
+            (std::vector<MissedKeys>{{{6, 9}, {}}}));
+}
+
 // Cut short at every byte, and with bytes changed: an error or another message, never a crash.
 TEST(MissedKeys, ThatAreDamagedAreRefused) {
   const Bytes whole = bytes_of(MissedRequest{3, 42, {{{1, 5}, {8, 9}}, {{6, 6}, {10}}}});

@@ -92,7 +92,16 @@ void ComparisonAnswers::answer(const MissedRequest& request, Done done) {
   if (Status possible = check(request.epoch, request.range); !possible) {
     return done(std::unexpected(possible.error()));
   }
-  await_room(request.spans, executor_.now() + room_patience, std::move(done));
+  std::vector<MissedKeys> missed;
+  for (const MissedKeys& some : request.spans) {
+    if (some.keys.empty()) {
+      replica_.doubt(request.range, some.tokens);
+    } else {
+      missed.push_back(some);
+    }
+  }
+  if (missed.empty()) return done(Bytes());
+  await_room(std::move(missed), executor_.now() + room_patience, std::move(done));
 }
 
 // The other side waits for the answer, and compares no further. Or it would find the same keys

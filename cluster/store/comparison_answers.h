@@ -36,7 +36,7 @@ class ComparisonAnswers {
   /// Fails with storage_corrupt, too, if there is a record that cannot be read.
   void answer(const StatesRequest& request, Done done);
   /// The other side lacks these keys, or held them when it compared. Answered with nothing, once
-  /// repair has no backlog, or after a second.
+  /// repair has no backlog, or after a second. Leaves of spans without keys are counted anew.
   void answer(const MissedRequest& request, Done done);
 
  private:

@@ -150,18 +150,15 @@ void LeafKeeper::change(RangeToken range, const KeyName& key, const Digest& befo
   }
 }
 
-void LeafKeeper::doubt(RangeToken range, Token token) {
-  if (LeafTree* tree = find(range)) touch(*tree, tree->doubt(token));
-}
-
-void LeafKeeper::doubt_all(RangeToken range) {
+void LeafKeeper::doubt(RangeToken range, const Span& tokens) {
   LeafTree* tree = find(range);
   if (tree == nullptr) return;
   for (const Span& span : tree->spans()) {
-    for (Token token = span.first; true;) {
+    if (!span.overlaps(tokens)) continue;
+    for (Token token = std::max(span.first, tokens.first); true;) {
       const Token last = tree->leaf_span(token).last;
       touch(*tree, tree->doubt(token));
-      if (last >= span.last) break;
+      if (last >= std::min(span.last, tokens.last)) break;
       token = last + 1;
     }
   }

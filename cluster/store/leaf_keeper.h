@@ -59,10 +59,9 @@ class LeafKeeper {
   /// it takes the leaf off the disk.
   bool begin_large(RangeToken range, const KeyName& key, const Digest& before);
   void end_large(const KeyName& key, const Digest& now);
-  /// The leaf of `token` may be wrong: it will be counted.
-  void doubt(RangeToken range, Token token);
-  /// All leaves of the range may be wrong.
-  void doubt_all(RangeToken range);
+  /// The range's leaves with any of these tokens may be wrong: they will be counted.
+  void doubt(RangeToken range, const Span& tokens);
+  void doubt(RangeToken range, Token token) { doubt(range, Span{token, token}); }
   /// The leaves of a range that is held go from the disk with the open batch; until resume() it has
   /// no sums, and any `before` will do.
   void suspend(RangeToken range);

@@ -29,7 +29,7 @@ class OrderOfCounts : public ReplicaTest {
   std::uint64_t pages_until_known(const Arc& arc, const Arc& other) {
     const std::uint64_t before = replica_->leaves().counters().pages;
     for (int step = 0; step < 10'000 && !is_known(arc); ++step) {
-      replica_->doubt(other.end, other.end);
+      replica_->doubt(other.end, {other.end, other.end});
       executor_.run_one();
     }
     EXPECT_TRUE(is_known(arc));
@@ -54,7 +54,7 @@ TEST_F(OrderOfCounts, ARangeGetsAsManyTurnsAsItHasLeavesWaiting) {
   boot();
   write(second, 2'000);
   for (Token token = second.start + 1; token < second.end; token += width / 16) {
-    replica_->doubt(second.end, token);
+    replica_->doubt(second.end, {token, token});
   }
   EXPECT_LE(pages_until_known(second, first), 16u + 1);
 }
@@ -62,9 +62,29 @@ TEST_F(OrderOfCounts, ARangeGetsAsManyTurnsAsItHasLeavesWaiting) {
 TEST_F(OrderOfCounts, ARangeThatNeverRunsOutOfWorkStarvesNoOther) {
   boot();
   for (const auto& [arc, other] : {std::pair(first, second), std::pair(second, first)}) {
-    replica_->doubt(arc.end, arc.end);
+    replica_->doubt(arc.end, {arc.end, arc.end});
     EXPECT_LE(pages_until_known(arc, other), 3u);
   }
+}
+
+using DoubtedLeaves = OrderOfCounts;
+
+// The tokens may be another node's word.
+TEST_F(DoubtedLeaves, AreAllOfTheRangeThatHaveOneOfTheTokens) {
+  boot();
+  write(second, 1000);
+  const LeafTree& tree = *replica_->leaves().tree_of(second.end);
+  replica_->doubt(second.end, {0, width});
+  replica_->doubt(second.end, {2 * width + 1, ~Token{0}});
+  EXPECT_TRUE(is_known(first) && is_known(second));
+  const Token middle = width + width / 2;
+  replica_->doubt(second.end, {0, middle});
+  for (Token token = width + 1; token <= 2 * width; token = tree.leaf_span(token).last + 1) {
+    EXPECT_EQ(tree.leaf_at(token).state == LeafState::uncounted, token <= middle) << token;
+  }
+  run();
+  EXPECT_EQ(tree.sum().keys, 1000u);
+  EXPECT_TRUE(is_known(second));
 }
 
 }  // namespace

@@ -173,7 +173,7 @@ void RecordScrubber::on_fault(const Fault& fault) {
     case ScrubbedKind::range_state:
       return replica.restate(range);
     case ScrubbedKind::leaf:
-      return replica.doubt(range, token);
+      return replica.doubt(range, {token, token});
   }
 }
 

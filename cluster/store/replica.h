@@ -134,7 +134,7 @@ class Replica {
   /// wrong, doubt() it.
   std::uint64_t epoch() const noexcept { return options_.epoch; }
   const LeafKeeper& leaves() const noexcept { return leaves_; }
-  void doubt(RangeToken range, std::uint64_t token) { leaves_.doubt(range, token); }
+  void doubt(RangeToken range, const Span& tokens) { leaves_.doubt(range, tokens); }
   /// To be called by whoever compares the range, each time: a busy one has no sums until then.
   void want_sums(RangeToken range) { busy_.interrupt(range); }
   std::size_t busy_ranges() const noexcept { return busy_.count(); }

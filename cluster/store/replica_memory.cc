@@ -88,7 +88,7 @@ bool Replica::has_lost(const Arc& range) const {
 void Replica::doubt_lost_leaves() {
   if (options_.tokens_lost.empty()) return;
   for (const Arc& range : options_.ranges) {
-    if (has_lost(range)) leaves_.doubt_all(range.end);
+    if (has_lost(range)) leaves_.doubt(range.end, Span{0, ~Token{0}});
   }
 }
 

@@ -93,8 +93,8 @@ class StoreNode final : private CoordinatorEnvironment,
                    std::move_only_function<void(Result<Ballot>)> done);
   const TombstoneKeeper& tombstones() const noexcept { return replica_.tombstones(); }
 
-  /// The sum of the records around `token` says what they do not: it will be counted.
-  void doubt_sum(RangeToken range, Token token) { replica_.doubt(range, token); }
+  /// The sums of these tokens may say what their records do not: they will be counted.
+  void doubt_sums(RangeToken range, const Span& tokens) { replica_.doubt(range, tokens); }
   /// As Replica::want_sums().
   void want_sums(RangeToken range) { replica_.want_sums(range); }
 

@@ -101,6 +101,10 @@ class MemoryDisk {
   void replace_contents(VersionedMap contents);
   /// The newest value of `key` that is there after any crash; null if it has none.
   const Bytes* durable(ByteView key) const { return map_.find(key, durable_); }
+  /// The same of all keys in [first, last), with at most so many bytes of each value.
+  ScanPage scan_durable(ByteView first, ByteView last, std::size_t value_bytes_max) const {
+    return map_.scan(first, last, SIZE_MAX, SIZE_MAX, durable_, value_bytes_max);
+  }
 
   /// Flips one stored bit of the newest value of `key` for good. False if there is no such bit.
   bool rot_stored_bit(ByteView key, Random& random);
