@@ -370,14 +370,11 @@ void Node::watch_peers() {
     PeerSeen& seen = peers_seen_[peer.node];
     // Who has gone and come back between two looks may have missed something, too.
     const std::uint64_t connections = peer.lane(protocol::Lane::data).state.connections;
-    const std::uint64_t missed = store_.replica().counters().overloaded + peer.shed +
-                                 store_.repairer().hints_dropped_for(peer.node);
     if (peer.up && (!seen.up || connections != seen.connections)) {
       environment_.log.info("peer {}: connected", peer.node);
       sweeps_.on_peer_up(peer.node);
-    } else if (peer.up) {
-      sweeps_.on_peer_watched(peer.node, missed != seen.missed);
     }
+    if (peer.up) sweeps_.on_peer_watched(peer.node, were_writes_missed(peer, seen));
     if (!peer.up && peer.why_down.code == ErrorCode::disk_rolled_back &&
         seen.why != ErrorCode::disk_rolled_back) {
       recoveries_.recover_all("its data are older than what node " + std::to_string(peer.node) +
@@ -399,10 +396,24 @@ void Node::watch_peers() {
           dead ? spdlog::level::warn : spdlog::level::info, "peer {}: health {} -> {}, phi {:.1f}",
           peer.node, health_name(seen.health), health_name(peer.verdict.health), peer.verdict.phi);
     }
-    seen = {peer.up, peer.why_down.code, peer.verdict.health, connections, missed};
+    seen.up = peer.up;
+    seen.why = peer.why_down.code;
+    seen.health = peer.verdict.health;
+    seen.connections = connections;
   }
   watch_due_ = now + watch_interval;
   watch_timer_ = environment_.transport.schedule_at(watch_due_, [this] { watch_peers(); });
+}
+
+// Since the peer was last seen up. The last replica's answer mostly comes when its write is over,
+// so one that fails leaves no hint. A new life of the peer compares its share of the ranges by
+// itself; the same one may never have noticed that a connection of this node broke.
+bool Node::were_writes_missed(const PeerView& peer, PeerSeen& seen) const {
+  const std::uint64_t life = store_.replica().lives().last_of(peer.node).incarnation;
+  const std::uint64_t missed = store_.replica().counters().overloaded + peer.unserved +
+                               store_.repairer().hints_dropped_for(peer.node);
+  const bool is_same_life = std::exchange(seen.incarnation, life) == life;
+  return std::exchange(seen.missed, missed) != missed && is_same_life;
 }
 
 std::vector<HealthCheck> Node::readiness() const {

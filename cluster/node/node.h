@@ -114,6 +114,7 @@ class Node final : private rpc::RequestHandler {
     ErrorCode why = ErrorCode::ok;
     PeerHealth health = PeerHealth::unknown;
     std::uint64_t connections = 0;  // of its data lane so far
+    std::uint64_t incarnation = 0;  // when it was last up; as the next
     std::uint64_t missed = 0;       // requests that it or this node's replica has had to go without
   };
 
@@ -134,6 +135,7 @@ class Node final : private rpc::RequestHandler {
   template <typename Request>
   void on_copying(const Result<Request>& request, rpc::Responder responder);
   void watch_peers();
+  bool were_writes_missed(const PeerView& peer, PeerSeen& seen) const;
   void report_ended();
   protocol::SessionConfig session_template() const;
   PeerLinkOptions link_options();

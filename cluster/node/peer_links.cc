@@ -217,7 +217,7 @@ void PeerLinks::note_unsent(NodeId to, const rpc::Reply& reply, std::size_t coun
   if (reply.code == ErrorCode::overloaded && !reply.sent) peer(to).not_sent += count;
   const bool is_for_load =
       reply.code == ErrorCode::overloaded || reply.code == ErrorCode::deadline_exceeded;
-  if (is_for_load && (!reply.sent || reply.answered)) peer(to).shed += count;
+  if (is_for_load || (!reply.ok() && !reply.answered)) peer(to).unserved += count;
   if (reply.code == ErrorCode::breaker_open && !reply.answered) peer(to).refused += count;
 }
 
@@ -296,7 +296,7 @@ std::vector<PeerView> PeerLinks::view() const {
     view.breaker_opened = peer->breaker.times_opened();
     view.breaker_refused = peer->refused;
     view.not_sent = peer->not_sent;
-    view.shed = peer->shed;
+    view.unserved = peer->unserved;
     out.push_back(std::move(view));
   }
   return out;

@@ -76,7 +76,7 @@ struct PeerView {
   std::uint64_t breaker_opened = 0;   // how often
   std::uint64_t breaker_refused = 0;  // messages of the register not sent because of it
   std::uint64_t not_sent = 0;         // messages that found no room in the queues to it
-  std::uint64_t shed = 0;             // those, and what grew too old in a queue or was turned away
+  std::uint64_t unserved = 0;         // messages that got no answer, or were turned away for load
 
   const LaneView& lane(protocol::Lane which) const {
     return lanes[static_cast<std::size_t>(which)];
@@ -145,7 +145,7 @@ class PeerLinks final : public PeerSender,
     FailureDetector detector;
     std::uint64_t refused = 0;   // by the breaker
     std::uint64_t not_sent = 0;  // for want of room in the queues
-    std::uint64_t shed = 0;      // those, and what grew too old in a queue or was turned away
+    std::uint64_t unserved = 0;  // messages that got no answer, or were turned away for load
     std::function<Status(const protocol::PeerInfo&)> authorise;
     std::array<LaneObserver, protocol::lane_count> observers;
     std::array<std::unique_ptr<rpc::Channel>, protocol::lane_count> lanes;

@@ -81,8 +81,7 @@ void RangeSweeps::on_peer_watched(NodeId peer, bool writes_were_missed) {
   const auto [first, last] = missed->second;
   if (now < std::min(last + options_.calm_time, first + options_.calm_wait_max)) return;
   missed_.erase(missed);
-  say_("repair: writes may have been missed under load; comparing with node " +
-       std::to_string(peer));
+  say_("repair: writes may have been missed; comparing with node " + std::to_string(peer));
   compare_all_with(peer, false);
 }
 

@@ -207,6 +207,24 @@ TEST_P(WritesThrough, AReplicaGetsWhatItHasMissedUnderLoad) {
   EXPECT_EQ(sweeps.in_sync(), sweeps.pairs());
 }
 
+// It stays connected and is not overloaded. A home's message to its last replica leaves when the
+// write is over, so no hint is kept of those that the breaker refuses.
+TEST_F(RangeSweepsTest, AReplicaGetsWhatItsOpenBreakerHasKeptFromIt) {
+  w_.world.run_for(10s);
+  storage::MemoryDiskOptions& disk = w_.process(3).disk().options();
+  disk.sync_latency_min = disk.sync_latency_max = 20s;
+  const auto client = w_.client_of(1);
+  for (int i = 0; i < 600; ++i) {
+    w_.put(*client, std::to_string(i), nullptr);
+    w_.world.run_for(25ms);
+  }
+  disk.sync_latency_min = disk.sync_latency_max = 1ms;
+  ASSERT_GT(w_.process(1).node().peers().view().back().breaker_refused, 0u);
+  w_.world.run_for(2min);
+  EXPECT_TRUE(all_in_sync());
+  EXPECT_TRUE(all_equal());
+}
+
 // Long before they would calm down by themselves.
 TEST_F(RangeSweepsTest, BusyRangesAreCountedForAPeerThatIsBack) {
   w_.put_until_busy();

@@ -3,8 +3,8 @@
 //
 // The invariant: the two are called in sync only if, since forget(), each key
 //   - has been seen alike on both, or
-//   - has been seen to change on both. Then it was written meanwhile, and whoever did that keeps a
-//     hint for a replica that misses it.
+//   - has been seen to change on both. Then it was written meanwhile, and a replica that misses
+//     such a write gets a hint or another comparison (ADR 0020).
 //
 // Pure and single-threaded.
 #pragma once

@@ -142,7 +142,10 @@ void Replica::serve(Entry& entry, const ReplicaRequest& request, ReplyCallback&&
     return serve_restore(entry, request, std::move(reply));
   }
   // Rule 16: a record that fails its checksum has lost its promise too, so the key gets no vote.
-  if (entry.load_error != ErrorCode::ok) return refuse(entry.load_error, std::move(reply));
+  if (entry.load_error != ErrorCode::ok) {
+    note_refusal(entry, request);
+    return refuse(entry.load_error, std::move(reply));
+  }
   if (needs_value(entry, request)) {
     keep_waiting(entry, request, std::move(reply));
     return load_value(entry);
@@ -154,6 +157,13 @@ void Replica::serve(Entry& entry, const ReplicaRequest& request, ReplyCallback&&
   store(entry, request, std::move(reply));
 }
 
+void Replica::note_refusal(const Entry& entry, const ReplicaRequest& request) {
+  const auto* accept = std::get_if<AcceptRequest>(&request.body);
+  if (accept == nullptr || accept->record.ballot <= entry.state.accepted.ballot) return;
+  // A recovery brings everything.
+  if (on_miss_ && memory_of(request.range) == RangeMemory::whole) on_miss_(entry.key);
+}
+
 void Replica::store(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply) {
   HeldRange& range = range_states_[request.range];
   const bool existed = entry.state.accepted.kind != RecordKind::absent;
@@ -162,6 +172,7 @@ void Replica::store(Entry& entry, const ReplicaRequest& request, ReplyCallback&&
   range.keys.note(entry.key.token, entry.state.promised, range.promised);
   switch (outcome.change) {
     case AcceptorChange::none:
+      note_refusal(entry, request);
       if (std::holds_alternative<DropRequest>(request.body) &&
           entry.state.accepted.kind != RecordKind::tombstone) {
         open_batch_.remove(tombstone_storage_key(entry.key));  // it has outlived its tombstone

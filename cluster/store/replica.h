@@ -139,6 +139,11 @@ class Replica {
   void want_sums(RangeToken range) { busy_.interrupt(range); }
   std::size_t busy_ranges() const noexcept { return busy_.count(); }
 
+  /// Tells of each key of which it has refused a record that is newer than its own. Others may have
+  /// chosen that, and whoever proposed it does not listen any more once they have.
+  using MissListener = std::move_only_function<void(const KeyName&)>;
+  void tell_of_misses(MissListener listener) { on_miss_ = std::move(listener); }
+
   const TombstoneKeeper& tombstones() const noexcept { return tombstones_; }
   /// The key's record is a tombstone without an entry of its own: an older program has written it,
   /// and nobody else would ever find it. It is no harm to be wrong.
@@ -239,6 +244,7 @@ class Replica {
   bool overloaded_by(const ReplicaRequest& request) const noexcept;
   void refuse(ErrorCode error, ReplyCallback&& reply) const;
   void serve(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
+  void note_refusal(const Entry& entry, const ReplicaRequest& request);
   void serve_range(const ReplicaRequest& request, ReplyCallback&& reply);
   void serve_restore(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   void store(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
@@ -327,6 +333,7 @@ class Replica {
   WrittenNames written_names_{options_.written_names};
   TombstoneKeeper tombstones_;
   FaultListener on_fault_;
+  MissListener on_miss_;
   KnownLives lives_{options_.self};
   ReplicaCounters counters_;
 };

@@ -56,7 +56,9 @@ StoreNode::StoreNode(const StoreNodeOptions& options, const Ring& ring,
       coordinator_(options.coordinator, random, *this),
       copies_(replica_, coordinator_, engine),
       repairer_(repair_options(options), *this),
-      fences_(options.coordinator.epoch, fence_patience * options.repair.step_timeout, *this) {}
+      fences_(options.coordinator.epoch, fence_patience * options.repair.step_timeout, *this) {
+  replica_.tell_of_misses([this](const KeyName& key) { repair(key); });
+}
 
 StoreNode::~StoreNode() {
   if (timer_ != 0) executor_.cancel(timer_);

@@ -367,6 +367,29 @@ TEST_F(ThreeNodes, ARottenReplicaIsOutvoted) {
   EXPECT_GT(node(bad).replica().counters().faulty_records, 0U);
 }
 
+// Its refusal comes when the write is over, and nobody hears it.
+TEST_F(ThreeNodes, WhatAReplicaHasRefusedAndTheOthersHaveChosenItLearns) {
+  const KeyName key = KeyName::make("t", "k", token_of("t", "k"));
+  const auto tell = [&](NodeId to, auto body) {
+    ReplicaReply answer;
+    node(to).on_peer_request({1, node(to).placement_of(key).range, key, std::move(body)},
+                             [&](const ReplicaReply& reply) { answer = reply; });
+    pass(milliseconds(10));
+    return answer;
+  };
+  AcceptRequest write;
+  write.record.ballot = {1, 5, 1, 1, 1};
+  write.record.kind = RecordKind::value;
+  write.record.value = SharedBytes::copy_of("v");
+  ASSERT_TRUE(tell(3, PrepareRequest{{1, 9, 2, 1, 1}}).granted);
+  ASSERT_TRUE(tell(1, write).granted && tell(2, write).granted);
+  ASSERT_FALSE(tell(3, write).granted);
+  pass(seconds(1));
+  EXPECT_EQ(tell(3, ReadRequest{true}).record.value.view(), "v");
+  tell(3, write);  // nothing new
+  EXPECT_EQ(node(3).repairer().counters().hints, 1u);
+}
+
 TEST_F(ThreeNodes, WhatANodeMissesWhileItIsAwayItLearnsWhenItIsBack) {
   for (int i = 0; i < 20; ++i) put(1, "k" + std::to_string(i), "old");
   kill(3);
