@@ -70,6 +70,16 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
     p->remove_share *= 0.1 * random.unit();
     return p;
   }
+  if (kind == "leaves") {
+    auto p = one_of({"hostile", "purge", "memory", "wide", "busy"});
+    p->leaf_rest_period = random.between(Duration(milliseconds(1)), Duration(milliseconds(100)));
+    if (random.chance(0.7)) return p;
+    // More in a range than one leaf takes.
+    p->virtual_nodes = 1;
+    p->keys = random.between(150, 400);
+    p->operations = 4 * p->keys;
+    return p;
+  }
   // These need several keys: the writes of one take turns.
   const auto with = [](bool Profile::* scarcity, std::optional<Profile> p) {
     (*p).*scarcity = true;

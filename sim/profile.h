@@ -25,6 +25,7 @@ struct MessageManners {
 struct Profile {
   std::string kind;
   std::size_t nodes = 3;
+  std::uint32_t virtual_nodes = 8;  // every range behaves alike; few make home changes frequent
   std::size_t clients = 5;
   std::size_t keys = 3;
   std::size_t operations = 300;  // in all
@@ -73,6 +74,8 @@ struct Profile {
   double disk_fault_share = 0;
   std::size_t cache_bytes_max = 64u << 20;
   bool is_soon_busy = false;  // one write makes a range so (cluster/store/busy_ranges.h)
+  /// Until leaves go back to the disk; zero: as in the product, which is longer than most runs.
+  Duration leaf_rest_period{};
   /// Of each read and each commit: an error, a bit that is another one this time, a full device. Of
   /// each sync: it fails, and the node must end itself.
   double disk_error_chance = 0;
@@ -100,7 +103,8 @@ struct Profile {
   /// what is on their disks, again and again; "home": homes that lose their
   /// promises; "wide": five to nine nodes and every kind of fault; "busy": replicas accept without
   /// reading; "cramped": writes wait for room; "swamped": replicas refuse; "forgetful": homes drop
-  /// their marks. Empty for an unknown kind.
+  /// their marks; "leaves": those go to the disk and off it all the time, and may have many keys.
+  /// Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

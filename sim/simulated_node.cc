@@ -86,6 +86,9 @@ void SimulatedNode::boot() {
   if (profile_.is_soon_busy) {
     options.replica.busy = {std::chrono::milliseconds(300), 1, std::chrono::milliseconds(500)};
   }
+  if (profile_.leaf_rest_period > Duration(0)) {
+    options.replica.leaf_rest_period = profile_.leaf_rest_period;
+  }
   if (profile_.is_swamped && !faults_ended_) options.replica.waiting_max = 1u << random_.below(4);
   options.replica.bugs = bugs_;
   options.replica.memory_lost = memory_lost_;

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "cluster/register/record_codec.h"
 #include "cluster/ring/ring.h"
+#include "sim/disk_audit.h"
 #include "sim/linearizability.h"
 #include "sim/message_runner.h"
 #include "sim/trace.h"
@@ -18,11 +19,11 @@ namespace grey::sim {
 
 namespace {
 
-cluster::Ring make_ring(std::size_t nodes) {
+cluster::Ring make_ring(const Profile& profile) {
   cluster::Topology topology;
   topology.cluster_id = "simulated";
-  topology.virtual_nodes = 8;  // every range behaves alike; few make home changes frequent
-  for (std::size_t i = 1; i <= nodes; ++i) {
+  topology.virtual_nodes = profile.virtual_nodes;
+  for (std::size_t i = 1; i <= profile.nodes; ++i) {
     const auto id = static_cast<NodeId>(i);
     topology.nodes.push_back({id, "10.0.0." + std::to_string(i) + ":7000", "", ""});
   }
@@ -39,7 +40,7 @@ class Run {
         random_(random),
         world_(random_.next()),
         network_(world_, profile_.messages, random_.fork()),
-        ring_(make_ring(profile_.nodes)),
+        ring_(make_ring(profile_)),
         nemesis_(world_, nodes_, profile_, random_.fork()) {
     if (options_.trace) trace_.emplace(world_);
     const auto directory = [this](NodeId id) -> SimulatedNode* {
@@ -81,6 +82,7 @@ class Run {
       if (report_.violation.empty()) check_purged();
       if (report_.violation.empty()) read_everything();  // nothing is back
     }
+    if (report_.violation.empty()) check_leaves();
     if (report_.violation.empty())
       report_.violation = check_linearizability(report_.history, options_.checker);
     finish_report();
@@ -106,25 +108,28 @@ class Run {
       if (++steps % 16 == 0) {
         for (const auto& node : nodes_) node->check_invariants();
       }
-      if (steps % 64 == 0 && !check_names()) return;
+      if (std::string found = audits_.step(nodes_); !found.empty()) {
+        report_.violation = std::move(found);
+        return;
+      }
     }
   }
 
-  // Listings go by the index: whatever a power cut leaves, a record has its name there.
-  bool check_names() {
-    for (std::uint32_t key = 0; key < profile_.keys; ++key) {
-      const cluster::KeyName name = key_name(key);
-      const Bytes record = cluster::record_storage_key(name);
-      const Bytes in_index = cluster::index_storage_key(name);
-      for (const auto& node : nodes_) {
-        const storage::MemoryDisk& disk = node->disk();
-        if (disk.durable(record) == nullptr || disk.durable(in_index) != nullptr) continue;
-        report_.violation = "node " + std::to_string(node->id()) + " has a record of key " +
-                            std::to_string(key) + " and not its name";
-        return false;
+  // Once all is at rest, every replica has counted its leaves, and their sums are right. One that a
+  // bad read has left without a sum waits for a comparison, which only whole nodes make.
+  void check_leaves() {
+    world_.run_for(std::chrono::seconds(10));
+    report_.violation = audits_.now(nodes_);
+    for (const auto& node : nodes_) {
+      const DiskAudit audit(node->disk());
+      for (const cluster::RangeId range : ring_.ranges_held_by(node->id())) {
+        const auto& tree = *node->store().replica().leaves().tree_of(ring_.end_of(range));
+        const std::string found =
+            tree.sum().uncounted ? "a leaf is not counted" : audit.finding_in(tree);
+        if (found.empty()) continue;
+        report_.violation = "in the memory of node " + std::to_string(node->id()) + " " + found;
       }
     }
-    return true;
   }
 
   // What the comparison of ranges does: any key, through any node, at any time.
@@ -238,6 +243,7 @@ class Run {
     report_.operations = report_.history.size();
     report_.nemesis = nemesis_.counters();
     report_.messages = network_.counters();
+    report_.leaves_audited = audits_.leaves();
     report_.events = world_.event_count();
     report_.simulated = world_.now() - started_;
     for (const auto& node : nodes_) {
@@ -270,6 +276,7 @@ class Run {
   std::vector<std::unique_ptr<MessageRunner>> runners_;
   std::vector<std::unique_ptr<Client>> clients_;
   Nemesis nemesis_;
+  DiskAudits audits_;
 };
 
 }  // namespace
@@ -281,7 +288,7 @@ Result<RunReport> run_simulation(const RunOptions& options) {
     return fail(ErrorCode::usage,
                 "unknown profile '" + options.profile +
                     "'; there are calm, hostile, contention, expiry, repair, "
-                    "purge, memory, home, wide, busy, cramped, swamped and forgetful");
+                    "purge, memory, home, wide, busy, cramped, swamped, forgetful and leaves");
   }
   options.reduction.apply(*profile);
   return Run(options, *std::move(profile), random).run();

@@ -56,6 +56,7 @@ std::vector<Block> blocks() {
     out.push_back({"swamped", i, seeds_per_block / 5});
     out.push_back({"forgetful", i, seeds_per_block / 5});
   }
+  for (std::uint64_t i = 0; i < 4; ++i) out.push_back({"leaves", i, seeds_per_block / 10});
   out.push_back({"calm", 0});
   return out;
 }
@@ -83,6 +84,12 @@ TEST(Simulation, InMostCrampedRunsWritesWaitForRoom) {
     runs_with_waits += run->paced_writes > 0 ? 1 : 0;
   }
   EXPECT_GT(runs_with_waits, 10);
+}
+
+TEST(Simulation, InRunsOfLeavesTheAuditMeetsSome) {
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    EXPECT_GT(run_simulation({.seed = seed, .profile = "leaves", .bugs = {}})->leaves_audited, 0u);
+  }
 }
 
 // Replicas used to go on refusing when all faults were said to be over: a repair gave up (28), and

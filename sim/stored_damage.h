@@ -20,7 +20,8 @@ class StoredDamage {
   /// One stored bit of something about the key is another one now: of its record, its promise, or
   /// its range's state. False if there is no such thing.
   bool rot(const cluster::KeyName& key, Random& random);
-  /// The last write of one key's record went to the place of the other's. False if either has none.
+  /// The last write of one key's record went to the place of the other's. False if either has none,
+  /// or if the first one's is damaged.
   bool misdirect(const cluster::KeyName& key, const cluster::KeyName& other);
   /// The disk holds something else from now on.
   void forget() { damaged_.clear(); }
@@ -29,6 +30,8 @@ class StoredDamage {
   bool is_healed() const;
 
  private:
+  bool is_sound(ByteView key) const;
+
   storage::MemoryDisk& disk_;
   const cluster::Ring& ring_;
   std::set<Bytes> damaged_;  // engine keys

@@ -16,8 +16,6 @@ namespace {
 
 constexpr std::size_t page_records = 1024;
 constexpr Duration pause_after_failed_count = std::chrono::milliseconds(100);
-// A leaf goes back to the disk after one to two of these without a change.
-constexpr Duration rest_period = std::chrono::minutes(2);
 
 Result<bool> has_records(storage::BlockingReader& reader, const Span& span) {
   const auto [first, end] = record_storage_bounds(span.first, span.last);
@@ -58,9 +56,10 @@ Result<std::vector<StoredLeaf>> read_leaves(storage::BlockingReader& reader, con
 
 }  // namespace
 
-LeafKeeper::LeafKeeper(std::vector<Arc> ranges, Batches batches, transport::Executor& executor,
-                       storage::Engine& engine)
+LeafKeeper::LeafKeeper(std::vector<Arc> ranges, Duration rest_period, Batches batches,
+                       transport::Executor& executor, storage::Engine& engine)
     : ranges_(std::move(ranges)),
+      rest_period_(rest_period),
       batches_(std::move(batches)),
       executor_(executor),
       engine_(engine) {}
@@ -227,7 +226,7 @@ void LeafKeeper::put_back(Token first, storage::WriteBatch& batch) {
 
 void LeafKeeper::rest_later() {
   if (restless_.empty() || std::exchange(rest_timer_set_, true)) return;
-  executor_.schedule_after(rest_period, [this, alive = std::weak_ptr(alive_)] {
+  executor_.schedule_after(rest_period_, [this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
     rest_timer_set_ = false;
     put_back_rested(2);

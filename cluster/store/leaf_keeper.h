@@ -44,8 +44,9 @@ class LeafKeeper {
   };
 
   /// `ranges`: the arcs of all ranges that are held. Changes of others are not followed.
-  LeafKeeper(std::vector<Arc> ranges, Batches batches, transport::Executor& executor,
-             storage::Engine& engine);
+  /// A leaf goes back to the disk after one to two of `rest_period` without a change.
+  LeafKeeper(std::vector<Arc> ranges, Duration rest_period, Batches batches,
+             transport::Executor& executor, storage::Engine& engine);
 
   /// Reads the leaves back. Fails as the engine's reads do, not for damaged leaves.
   void open(std::move_only_function<void(Status)> done);
@@ -110,6 +111,7 @@ class LeafKeeper {
   void read_page(const RecordSpan& span);
 
   const std::vector<Arc> ranges_;
+  const Duration rest_period_;
   Batches batches_;
   transport::Executor& executor_;
   storage::Engine& engine_;

@@ -36,7 +36,7 @@ Replica::Replica(const ReplicaOptions& options, Shard shard, transport::Executor
       executor_(executor),
       engine_(engine),
       on_fatal_(std::move(on_fatal)),
-      leaves_(options.ranges,
+      leaves_(options.ranges, options.leaf_rest_period,
               {[this](Task task) { when_settled(std::move(task)); }, [this] { flush_soon(); }},
               executor, engine),
       busy_(

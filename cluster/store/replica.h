@@ -55,6 +55,7 @@ struct ReplicaOptions {
   /// The arcs of the ranges that it holds and sums up for repair (LeafKeeper); of others it takes
   /// requests, too.
   std::vector<Arc> ranges;
+  Duration leaf_rest_period = std::chrono::minutes(2);
   /// What the engine holds may be older than what this replica has said: none of these ranges has a
   /// vote before it has recovered (rule 17).
   bool memory_lost = false;

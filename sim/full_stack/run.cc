@@ -9,8 +9,10 @@
 #include "protocol/handshake.h"
 #include "protocol/node_status.h"
 #include "protocol/session_config.h"
+#include "sim/disk_audit.h"
 #include "sim/full_stack/client_process.h"
 #include "sim/full_stack/lister.h"
+#include "sim/full_stack/undone_repair.h"
 #include "sim/linearizability.h"
 
 namespace grey::sim::full_stack {
@@ -62,10 +64,12 @@ class Run {
     clocks_move_ = false;
     quieten_network();
     settle();
+    check_repair();  // before all is read, which repairs, too
     check_nodes();
     check_clients_after_faults();
     check_listings();
     check_nothing_left_over();
+    violated(audits_.now(nodes_));
     if (report_.violation.empty()) report_.violation = check_linearizability(report_.history);
     finish_report(started);
     return std::move(report_);
@@ -133,6 +137,7 @@ class Run {
         for (const auto& node : nodes_) node->check_invariants();
         for (const auto& process : processes_) process->check_invariants();
       }
+      if (std::string found = audits_.step(nodes_); !found.empty()) violated(std::move(found));
     }
   }
 
@@ -319,6 +324,14 @@ class Run {
     }
   }
 
+  void check_repair() {
+    const bool purges = profile_.workload.tombstone_age > Duration(0);
+    std::string undone;
+    run_until([&] { return (undone = undone_by_repair(nodes_, ring_, purges)).empty(); },
+              minutes(5));
+    violated(undone);
+  }
+
   // Nobody asks for anything any more: what is still held somewhere after half a minute, in which
   // connections whose other end has vanished are noticed, will be held for ever.
   void check_nothing_left_over() {
@@ -413,6 +426,7 @@ class Run {
   std::vector<std::unique_ptr<Client>> clients_;
   std::vector<std::unique_ptr<Lister>> listers_;
   Nemesis nemesis_;
+  DiskAudits audits_;
 };
 
 }  // namespace

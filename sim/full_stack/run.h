@@ -4,10 +4,10 @@
 //
 // What must hold: every key's history is linearizable, what listings showed of it included; nothing
 // but written values is ever read; every operation ends by its deadline; once the faults are over
-// every node serves every key, no operation fails, and in the end nothing is left over of any
-// request or connection. In the failover profiles one node goes for ten seconds, and besides no
-// operation fails, none is left unknown if its key is written once, and throughput is back within
-// two seconds.
+// replicas become equal (undone_repair.h), every node serves every key, no operation fails, and in
+// the end nothing is left over of any request or connection. In the failover profiles one node goes
+// for ten seconds, and besides no operation fails, none is left unknown if its key is written once,
+// and throughput is back within two seconds.
 #pragma once
 #include <cstdint>
 #include <map>
