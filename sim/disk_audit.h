@@ -52,8 +52,9 @@ class DiskAudits {
  public:
   /// To be called with each event. `nodes` are pointers to what has an id() and a disk().
   std::string step(const auto& nodes) {
-    if (steps_left_ > 0 && --steps_left_ > 0) return {};
-    return now(nodes);
+    if (steps_left_ <= 1) return now(nodes);
+    --steps_left_;
+    return {};
   }
   std::string now(const auto& nodes) {
     steps_left_ = 64;
