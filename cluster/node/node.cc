@@ -410,8 +410,8 @@ void Node::watch_peers() {
 // itself; the same one may never have noticed that a connection of this node broke.
 bool Node::were_writes_missed(const PeerView& peer, PeerSeen& seen) const {
   const std::uint64_t life = store_.replica().lives().last_of(peer.node).incarnation;
-  const std::uint64_t missed = store_.replica().counters().overloaded + peer.unserved +
-                               store_.repairer().hints_dropped_for(peer.node);
+  const std::uint64_t missed =
+      store_.own_misses() + peer.unserved + store_.repairer().hints_dropped_for(peer.node);
   const bool is_same_life = std::exchange(seen.incarnation, life) == life;
   return std::exchange(seen.missed, missed) != missed && is_same_life;
 }

@@ -207,6 +207,19 @@ TEST_P(WritesThrough, AReplicaGetsWhatItHasMissedUnderLoad) {
   EXPECT_EQ(sweeps.in_sync(), sweeps.pairs());
 }
 
+// Its reads fail for longer than hints are tried, and too few of them to open a breaker.
+TEST_P(WritesThrough, AReplicaGetsWhatItsDiskHasKeptFromIt) {
+  w_.world.run_for(10s);
+  w_.process(3).disk().options().read_io_error_chance = 1;
+  write(GetParam(), 50, "missed ", 3);
+  w_.world.run_for(30s);
+  EXPECT_FALSE(all_in_sync());
+  w_.process(3).disk().options().read_io_error_chance = 0;
+  w_.world.run_for(2min);
+  EXPECT_TRUE(all_in_sync());
+  EXPECT_TRUE(all_equal());
+}
+
 // It stays connected and is not overloaded. A home's message to its last replica leaves when the
 // write is over, so no hint is kept of those that the breaker refuses.
 TEST_F(RangeSweepsTest, AReplicaGetsWhatItsOpenBreakerHasKeptFromIt) {

@@ -21,12 +21,12 @@ static constexpr std::size_t backlog_keys = 1000;
 // So much of the rate may be used at once.
 static constexpr Duration burst = std::chrono::milliseconds(50);
 
-void Repairer::note_lagging(const KeyName& key, NodeId node, MonotonicTime now) {
+bool Repairer::note_lagging(const KeyName& key, NodeId node, MonotonicTime now) {
   Hints& hints = hints_for(node);
   ++counters_.hints;
   if (hints.keys.empty()) hints.not_before = now + options_.hint_delay;
-  remember(hints, key, 0);
   wake_at(hints.not_before);
+  return remember(hints, key, 0);
 }
 
 Repairer::Hints& Repairer::hints_for(NodeId node) {

@@ -64,7 +64,8 @@ class Repairer {
       : options_(options), environment_(environment) {}
 
   /// `node` may have missed the newest record of the key; this node itself: nobody knows who.
-  void note_lagging(const KeyName& key, NodeId node, MonotonicTime now);
+  /// False if there is no room to remember it.
+  bool note_lagging(const KeyName& key, NodeId node, MonotonicTime now);
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   void on_no_reply(NodeId from, const RequestId& id, MonotonicTime now);
   void on_settled(std::uint64_t repair, bool ok, MonotonicTime now);

@@ -161,7 +161,9 @@ void Replica::note_refusal(const Entry& entry, const ReplicaRequest& request) {
   const auto* accept = std::get_if<AcceptRequest>(&request.body);
   if (accept == nullptr || accept->record.ballot <= entry.state.accepted.ballot) return;
   // A recovery brings everything.
-  if (on_miss_ && memory_of(request.range) == RangeMemory::whole) on_miss_(entry.key);
+  if (memory_of(request.range) != RangeMemory::whole) return;
+  if (entry.load_error == ErrorCode::storage_io) ++counters_.unreadable;
+  if (on_miss_) on_miss_(entry.key);
 }
 
 void Replica::store(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply) {

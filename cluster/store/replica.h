@@ -78,6 +78,7 @@ struct ReplicaCounters {
   std::uint64_t large_values = 0;    // written beside them
   std::uint64_t faulty_records = 0;  // reads that failed a checksum
   std::uint64_t overloaded = 0;      // requests refused, to bound what waits
+  std::uint64_t unreadable = 0;      // records refused, since the disk failed to read their key
   metrics::LatencyHistogram commit_latency = {};  // of batches, until they are durable
 };
 

@@ -57,7 +57,10 @@ StoreNode::StoreNode(const StoreNodeOptions& options, const Ring& ring,
       copies_(replica_, coordinator_, engine),
       repairer_(repair_options(options), *this),
       fences_(options.coordinator.epoch, fence_patience * options.repair.step_timeout, *this) {
-  replica_.tell_of_misses([this](const KeyName& key) { repair(key); });
+  replica_.tell_of_misses([this](const KeyName& key) {
+    note_lagging(key, self_);
+    arm();
+  });
 }
 
 StoreNode::~StoreNode() {
@@ -257,13 +260,18 @@ void StoreNode::serve_local(const RequestId& id, const ReplicaRequest& request) 
   replica_.handle(request, std::move(reply));
 }
 
+// What finds no room is no miss: a comparison that has found the key goes on until it is repaired.
 void StoreNode::repair(const KeyName& key) {
-  note_lagging(key, self_);
+  repairer_.note_lagging(key, self_, executor_.now());
   arm();
 }
 
+std::uint64_t StoreNode::own_misses() const noexcept {
+  return replica_.counters().overloaded + replica_.counters().unreadable + own_hints_dropped_;
+}
+
 void StoreNode::note_lagging(const KeyName& key, NodeId node) {
-  repairer_.note_lagging(key, node, executor_.now());
+  if (!repairer_.note_lagging(key, node, executor_.now()) && node == self_) ++own_hints_dropped_;
 }
 
 void StoreNode::settle(std::uint64_t repair, const KeyName& key) {

@@ -80,6 +80,9 @@ class StoreNode final : private CoordinatorEnvironment,
 
   /// Soon compares the key's replicas, and brings to all what is chosen (rule 5).
   void repair(const KeyName& key);
+  /// Grows whenever this node's replica goes without a write that no hint is sure to bring it: it
+  /// was overloaded, its disk failed, or the hints were full. Only a comparison finds those.
+  std::uint64_t own_misses() const noexcept;
 
   /// Has the range's replicas promise a new ballot of this node, above all that it knows and above
   /// `round_above`. `done` gets it once all but the excepted one (0: all) have: none of them
@@ -189,6 +192,7 @@ class StoreNode final : private CoordinatorEnvironment,
   Coordinator coordinator_;
   CopyAnswers copies_;
   Repairer repairer_;
+  std::uint64_t own_hints_dropped_ = 0;
   RangeFences fences_;
   std::unordered_map<std::uint64_t, std::move_only_function<void(Result<Ballot>)>> fence_callbacks_;
   OperationHandle next_handle_ = 1;

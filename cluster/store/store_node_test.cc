@@ -390,6 +390,29 @@ TEST_F(ThreeNodes, WhatAReplicaHasRefusedAndTheOthersHaveChosenItLearns) {
   EXPECT_EQ(node(3).repairer().counters().hints, 1u);
 }
 
+TEST_F(ThreeNodes, ARefusalThatFindsNoRoomAmongTheHintsIsCounted) {
+  const auto key_of = [](std::uint64_t number) {
+    const std::string name = std::to_string(number) + std::string(500, 'k');
+    return KeyName::make("t", name, token_of("t", name));
+  };
+  const KeyName key = key_of(1'000'000);
+  const auto tell = [&](auto body) {
+    node(3).on_peer_request({1, node(3).placement_of(key).range, key, std::move(body)},
+                            [](const ReplicaReply&) {});
+  };
+  tell(PrepareRequest{{1, 9, 2, 1, 1}});
+  pass(milliseconds(10));
+  const RepairCounters& counters = node(3).repairer().counters();
+  while (counters.hints_dropped == 0) node(3).repair(key_of(counters.hints));
+  EXPECT_EQ(node(3).own_misses(), 0u);
+
+  AcceptRequest write;
+  write.record.ballot = {1, 5, 1, 1, 1};
+  write.record.kind = RecordKind::value;
+  tell(write);
+  EXPECT_EQ(node(3).own_misses(), 1u);
+}
+
 TEST_F(ThreeNodes, WhatANodeMissesWhileItIsAwayItLearnsWhenItIsBack) {
   for (int i = 0; i < 20; ++i) put(1, "k" + std::to_string(i), "old");
   kill(3);
