@@ -63,6 +63,7 @@ void Nemesis::strike() {
                             {profile_.reset_weight, &Nemesis::reset_connections},
                             {profile_.clog_weight, &Nemesis::clog},
                             {profile_.slow_disk_weight, &Nemesis::slow_disk},
+                            {profile_.unreadable_disk_weight, &Nemesis::fail_reads},
                             {profile_.sync_failure_weight, &Nemesis::fail_sync},
                             {profile_.disk_damage_weight, &Nemesis::damage_disk},
                             {profile_.crash_loop_weight, &Nemesis::kill_again_and_again}};
@@ -215,6 +216,14 @@ void Nemesis::slow_disk(NodeProcess& node) {
     disk.sync_latency_max = profile_.disk.sync_latency_max;
     disk.read_latency_max = profile_.disk.read_latency_max;
   });
+}
+
+void Nemesis::fail_reads(NodeProcess& node) {
+  ++counters_.unreadable_disks;
+  storage::MemoryDiskOptions& disk = node.disk().options();
+  disk.read_io_error_chance = 1;
+  later(some_time(),
+        [this, &disk] { disk.read_io_error_chance = active_ ? profile_.disk_error_chance : 0; });
 }
 
 void Nemesis::fail_sync(NodeProcess& node) {

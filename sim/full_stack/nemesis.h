@@ -27,6 +27,7 @@ struct NemesisCounters {
   std::uint64_t resets = 0;
   std::uint64_t clogs = 0;
   std::uint64_t slow_disks = 0;
+  std::uint64_t unreadable_disks = 0;
   std::uint64_t sync_failures = 0;
   std::uint64_t crash_loops = 0;
 };
@@ -64,6 +65,7 @@ class Nemesis {
   void reset_connections(NodeProcess& node);
   void clog(NodeProcess& node);
   void slow_disk(NodeProcess& node);
+  void fail_reads(NodeProcess& node);
   void fail_sync(NodeProcess& node);
   void damage_disk(NodeProcess& node);
   void kill_again_and_again(NodeProcess& node);

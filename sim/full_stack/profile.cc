@@ -60,6 +60,18 @@ void many_nodes(FullProfile& p, Random& random) {
   p.disk_error_chance = random.chance(0.7) ? 0.002 * random.unit() : 0;
 }
 
+// A restart or a new connection has all ranges compared, and would hide what a replica has missed.
+// Many keys, since only those that are not in memory are read.
+void ailing_disks(FullProfile& p, Random& random) {
+  p.fault_interval_max = random.between(Duration(seconds(2)), Duration(seconds(20)));
+  p.fault_duration_max = seconds(15);
+  p.unreadable_disk_weight = 1;
+  p.slow_disk_weight = random.chance(0.5) ? random.unit() : 0;
+  p.workload.nodes = random.chance(0.3) ? 5 : 3;
+  p.workload.keys = random.between(20, 100);
+  p.workload.think_max = random.between(Duration(milliseconds(200)), Duration(seconds(2)));
+}
+
 void crowds(FullProfile& p, Random& random) {
   p.workload.clients = random.between(1, 4);
   p.callers = static_cast<std::uint32_t>(random.between(40, 160) / p.workload.clients);
@@ -113,6 +125,10 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
   quiet_parts(p, random);
   w.draw_options(random);
   if (kind == "calm") return p;
+  if (kind == "ailing") {
+    ailing_disks(p, random);
+    return p;
+  }
   if (kind == "congested") {
     crowds(p, random);
     w.operation_timeout = seconds(10);

@@ -41,9 +41,10 @@ struct FullProfile {
   double reset_weight = 0;       // every connection between two hosts
   double clog_weight = 0;        // packets from one host to another are held
   double slow_disk_weight = 0;
-  double sync_failure_weight = 0;  // an fsync fails: the node must end itself
-  double disk_damage_weight = 0;   // what it has stored is lost, old or damaged (DiskFaults)
-  double crash_loop_weight = 0;    // killed soon after its start, a few times over
+  double unreadable_disk_weight = 0;  // all of its reads fail for a while
+  double sync_failure_weight = 0;     // an fsync fails: the node must end itself
+  double disk_damage_weight = 0;      // what it has stored is lost, old or damaged (DiskFaults)
+  double crash_loop_weight = 0;       // killed soon after its start, a few times over
 
   /// One node goes for ten seconds, and no operation may fail.
   enum class SingleFault {
@@ -63,6 +64,7 @@ struct FullProfile {
   /// several shards, another number after every start;
   /// "single": everything but lost disks, one node that has the only replica of each key;
   /// "homes": everything, and nodes disagree about who is to be home;
+  /// "ailing": disks are slow or unreadable for a while, and nobody restarts;
   /// "crowded": everything, and programs ask more at once than links carry or nodes admit;
   /// "congested": the same without faults;
   /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut", "-isolate": the single faults above;

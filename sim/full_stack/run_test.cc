@@ -51,6 +51,7 @@ std::vector<Block> blocks() {
   for (std::uint64_t i = 0; i < 4; ++i) out.push_back({"shards", i, 40});
   for (std::uint64_t i = 0; i < 2; ++i) out.push_back({"crowded", i, 30});
   out.push_back({"congested", 0, 30});
+  out.push_back({"ailing", 0, 60});
   out.push_back({"calm", 0, 60});
   for (const char* fault : {"kill", "vanish", "freeze", "drain", "cut", "isolate"}) {
     out.push_back({std::string("failover-") + fault, 0, 4});
