@@ -256,7 +256,7 @@ void Repairer::finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now
       try_again(done, now);
       break;
   }
-  for (const NodeId node : done.hinted_meanwhile) remember(hints_.at(node), done.key, 0);
+  for (const NodeId node : done.hinted_meanwhile) hints_.at(node).keys.put_back(done.key, 0);
   wake_at(now);  // for the next one
 }
 
@@ -274,7 +274,8 @@ void Repairer::try_again(const Running& failed, MonotonicTime now) {
   }
   Hints& hints = hints_for(awaited);
   hints.not_before = now + retry_delay;
-  if (!remember(hints, failed.key, failed.tries + 1) && awaited != failed.for_node) {
+  if (awaited == failed.for_node) return hints.keys.put_back(failed.key, failed.tries + 1);
+  if (!remember(hints, failed.key, failed.tries + 1)) {
     ++hints_for(failed.for_node).dropped;  // it may still lack the record
   }
 }
@@ -287,9 +288,7 @@ void Repairer::check_invariants() const {
   for (const auto& [id, step] : without_place_) GREY_CHECK(!running_.at(id).has_place);
   std::set<ByteView> keys;
   for (const auto& [id, running] : running_) GREY_CHECK(keys.insert(running.key.packed).second);
-  for (const auto& [node, hints] : hints_)
-    GREY_CHECK(hints.keys.bytes() <=
-               (node == options_.self ? own_bytes_max : options_.hint_bytes_max));
+  for (const auto& [node, hints] : hints_) hints.keys.check_invariants(RepairWindow::keys_max);
 }
 
 }  // namespace grey::cluster

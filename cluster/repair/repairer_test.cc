@@ -93,6 +93,37 @@ TEST_F(RepairerTest, WithoutRoomThereItIsDroppedForBoth) {
   EXPECT_EQ(repairer_.hints_dropped_for(2), 1u);
 }
 
+class RepairerWithFullHints : public RepairerTest {
+ protected:
+  /// Keys are as long as `name`, so that none fits any more. None of them begins.
+  void fill_own_hints() {
+    const auto key = [](int number) { return KeyName::make("t", std::to_string(number), 1); };
+    int number = 100'000;
+    while (repairer_.note_lagging(key(number), 1, now_)) ++number;
+  }
+
+  static constexpr ByteView name = "missed";
+};
+
+// Whoever brought the key was told that it is remembered, and counts on that.
+TEST_F(RepairerWithFullHints, AKeyThatIsToBeTriedAgainKeepsItsRoom) {
+  hint(name, 1);
+  fill_own_hints();
+  const std::size_t waiting = repairer_.hints_waiting();
+  pass(RepairOptions().step_timeout);
+  repairer_.check_invariants();
+  EXPECT_EQ(repairer_.hints_waiting(), waiting + 1);
+  EXPECT_EQ(repairer_.counters().hints_dropped, 1u);
+}
+
+TEST_F(RepairerWithFullHints, AHintThatCameMeanwhileKeepsItsRoom) {
+  for (int i = 0; i < 2; ++i) hint(name, 1);
+  fill_own_hints();
+  answer();
+  repairer_.check_invariants();
+  EXPECT_EQ(repairer_.counters().hints_dropped, 1u);
+}
+
 // A GET brings the value, whatever its size.
 TEST_F(RepairerTest, KeysAreSettledAFewAtATimeAndAllInTheEnd) {
   constexpr std::size_t keys = 3 * RepairWindow::places_max;
