@@ -99,6 +99,31 @@ void RangeSweeps::compare_all_with(NodeId peer, bool only_own) {
   arm();
 }
 
+void RangeSweeps::on_written_from_outside(const std::set<RangeToken>& ranges) {
+  const MonotonicTime now = executor_.now();
+  for (const RangeToken range : ranges) {
+    written_from_outside_.try_emplace(range, now + options_.outside_delay);
+  }
+  std::erase_if(written_from_outside_, [&](const auto& written) {
+    return written.second <= now && compare_range(written.first);
+  });
+}
+
+bool RangeSweeps::compare_range(RangeToken range) {
+  const auto pairs = std::ranges::equal_range(pairs_, range, {},
+                                              [](const Pair& pair) { return pair.state.range; });
+  if (std::ranges::any_of(pairs, &Pair::under_way)) return false;
+  for (Pair& pair : pairs) {
+    if (missed_.contains(pair.state.peer)) continue;  // its turn comes when the overload is over
+    forget_what_was_seen(pair);
+    if (!pair.is_own) pair.state.in_sync_since.reset();  // or one try would be all
+    set_due(static_cast<std::size_t>(&pair - pairs_.data()),
+            executor_.now() + pair.turn * options_.turn_time);
+  }
+  arm();
+  return true;
+}
+
 void RangeSweeps::on_peer_down(NodeId peer) {
   catching_up_[peer] = {};
   forget_sync_with(peer);

@@ -5,7 +5,7 @@
 //
 // Of two replicas the first in ring order compares. What only the other one has a record of, it
 // tells back (missed_keys.h). A node that knows of writes that were missed compares, whichever of
-// the two it is.
+// the two it is; so does one that has accepted a write from outside the range's replicas.
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -43,6 +43,8 @@ struct SweepOptions {
   /// than the second after the first one.
   Duration calm_time = std::chrono::seconds(5);
   Duration calm_wait_max = std::chrono::minutes(10);
+  /// After a write from outside a range's replicas. It is not compared more often for such writes.
+  Duration outside_delay = std::chrono::minutes(1);
   std::size_t at_once_max = 4;
 };
 
@@ -85,6 +87,9 @@ class RangeSweeps {
   /// Every now and then, of a peer that is up: whether it or this node may have missed a write
   /// since the last call, which no hint remembers.
   void on_peer_watched(NodeId peer, bool writes_were_missed);
+  /// Every now and then: StoreNode::take_written_from_outside(). Pairs stay in sync until their
+  /// comparison, since hardly any such write is missed.
+  void on_written_from_outside(const std::set<RangeToken>& ranges);
   /// Drops what is under way; the links to the peers may go after this.
   void shut_down();
 
@@ -128,6 +133,8 @@ class RangeSweeps {
   };
 
   void compare_all_with(NodeId peer, bool only_own);
+  /// False if a comparison of it is under way, which may have begun too early.
+  bool compare_range(RangeToken range);
   void forget_sync_with(NodeId peer);
   static void forget_what_was_seen(Pair& pair);
   void arm();
@@ -149,10 +156,11 @@ class RangeSweeps {
   Random random_;
   const Say say_;
   const SweepOptions options_;
-  std::vector<Pair> pairs_;
+  std::vector<Pair> pairs_;                                // by range
   std::set<std::pair<MonotonicTime, std::size_t>> order_;  // of those not under way, by due time
   std::map<NodeId, Catching> catching_up_;
-  std::map<NodeId, Missed> missed_;  // not compared since
+  std::map<NodeId, Missed> missed_;                           // not compared since
+  std::map<RangeToken, MonotonicTime> written_from_outside_;  // when each is to be compared
   std::size_t own_pairs_ = 0;
   std::size_t running_ = 0;
   transport::TimerId timer_ = 0;

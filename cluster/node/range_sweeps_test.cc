@@ -350,6 +350,79 @@ TEST_F(OneIsBackAndAnotherAway, HintsForTheOtherHoldUpNoComparison) {
   EXPECT_EQ(open_pairs(), 0u);
 }
 
+/// Of five nodes, node 1 coordinates a key whose replicas are three others.
+class WriteFromOutside : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_TRUE(w_.start());
+    w_.world.run_for(10s);
+    while (replicas().index_of(1) >= 0) key_ += "k";
+  }
+  ReplicaSet replicas() {
+    const KeyName name = KeyName::make("test", key_, token_of("test", key_));
+    return w_.process(1).node().store().placement_of(name).replicas;
+  }
+  void write_through(NodeId node) {
+    const auto client = w_.client_of(node, ++host_);
+    testing::Ended ended;
+    w_.put(*client, key_, &ended);
+    ASSERT_TRUE(w_.run_until_ended());
+    ASSERT_EQ(ended.code, ErrorCode::ok);
+  }
+  Digest sum_at(NodeId node) {
+    const StoreNode& store = w_.process(node).node().store();
+    const Ring& ring = store.ring();
+    const RangeToken range = ring.end_of(ring.range_of(token_of("test", key_)));
+    return store.replica().leaves().tree_of(range)->sum().sum;
+  }
+  std::uint64_t compared() {
+    std::uint64_t sum = 0;
+    for (const auto& process : w_.processes) {
+      sum += process->node().sweeps().counters().ranges_compared;
+    }
+    return sum;
+  }
+
+  NodeWorld w_{1, {}, {}, 5};
+  std::string key_ = "k";
+  transport::sim::HostId host_ = 50;
+};
+
+class MissedWriteFromOutside : public WriteFromOutside,
+                               public ::testing::WithParamInterface<std::size_t> {};
+INSTANTIATE_TEST_SUITE_P(ByEachReplica, MissedWriteFromOutside, ::testing::Values(0, 1, 2));
+
+// No replica loses sight of another, and the hint goes with the coordinator.
+TEST_P(MissedWriteFromOutside, IsFoundByTheOthers) {
+  const NodeId lacks = replicas().nodes[GetParam()];
+  const NodeId has = replicas().nodes[(GetParam() + 1) % 3];
+  w_.world.partition({1}, {lacks});
+  w_.world.run_for(3s);
+  write_through(1);
+  w_.process(1).kill();
+  w_.world.run_for(10s);
+  ASSERT_NE(sum_at(lacks), sum_at(has));
+  w_.world.run_for(SweepOptions().outside_delay);
+  EXPECT_EQ(sum_at(lacks), sum_at(has));
+}
+
+TEST_F(WriteFromOutside, ManyBringOneComparisonOfTheirRange) {
+  const std::uint64_t before = compared();
+  for (int i = 0; i < 20; ++i) {
+    write_through(1);
+    w_.world.run_for(1s);
+  }
+  w_.world.run_for(5min);
+  EXPECT_EQ(compared() - before, 3 * 2u);
+}
+
+TEST_F(WriteFromOutside, OneThroughAReplicaBringsNone) {
+  const std::uint64_t before = compared();
+  for (std::size_t i = 0; i < 3; ++i) write_through(replicas().nodes[i]);
+  w_.world.run_for(5min);
+  EXPECT_EQ(compared(), before);
+}
+
 // Node 1 has the only copy that is left.
 TEST_F(RangeSweepsTest, TwoReplicasGetAlikeWithoutTheThird) {
   w_.process(3).kill();

@@ -145,6 +145,10 @@ void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCal
   }
   if (const Ballot* ballot = key_ballot_of(request)) {
     coordinator_.note_foreign_ballot(request.range, request.key.packed, *ballot);
+    if (!ring_.is_replica(*range, ballot->node) &&
+        std::holds_alternative<AcceptRequest>(request.body)) {
+      return accept_from_outside(request, std::move(reply));
+    }
   }
   if (!std::holds_alternative<PrepareRangeRequest>(request.body)) {
     return replica_.handle(request, std::move(reply));
@@ -154,6 +158,15 @@ void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCal
     if (!alive.expired()) {
       coordinator_.note_range_promise(token, answer.range_promise, executor_.now());
     }
+    reply(answer);
+  });
+}
+
+// Noted with the answer: a comparison that began before it might not see the record.
+void StoreNode::accept_from_outside(const ReplicaRequest& request, Replica::ReplyCallback&& reply) {
+  replica_.handle(request, [this, range = request.range,
+                            reply = std::move(reply)](const ReplicaReply& answer) mutable {
+    if (answer.granted) written_from_outside_.insert(range);
     reply(answer);
   });
 }

@@ -8,7 +8,9 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/random.h"
@@ -83,6 +85,11 @@ class StoreNode final : private CoordinatorEnvironment,
   /// Grows whenever this node's replica goes without a write that no hint is sure to bring it: it
   /// was overloaded, its disk failed, or the hints were full. Only a comparison finds those.
   std::uint64_t own_misses() const noexcept;
+  /// The ranges that were written, since the last call, by a coordinator that has no replica of
+  /// them. Only it knows who has missed such a write; it cannot compare, and may forget.
+  std::set<RangeToken> take_written_from_outside() {
+    return std::exchange(written_from_outside_, {});
+  }
 
   /// Has the range's replicas promise a new ballot of this node, above all that it knows and above
   /// `round_above`. `done` gets it once all but the excepted one (0: all) have: none of them
@@ -177,6 +184,7 @@ class StoreNode final : private CoordinatorEnvironment,
   Ballot mint_above(RangeToken range, std::uint64_t round) override;
   void fenced(std::uint64_t fence, Result<Ballot> result) override;
   Placement placement_in(RangeToken range) const;
+  void accept_from_outside(const ReplicaRequest& request, Replica::ReplyCallback&& reply);
   void run_local();
   void serve_local(const RequestId& id, const ReplicaRequest& request);
   void arm();
@@ -193,6 +201,7 @@ class StoreNode final : private CoordinatorEnvironment,
   CopyAnswers copies_;
   Repairer repairer_;
   std::uint64_t own_hints_dropped_ = 0;
+  std::set<RangeToken> written_from_outside_;
   RangeFences fences_;
   std::unordered_map<std::uint64_t, std::move_only_function<void(Result<Ballot>)>> fence_callbacks_;
   OperationHandle next_handle_ = 1;
