@@ -60,6 +60,7 @@ void Nemesis::strike() {
                             {profile_.drain_weight, &Nemesis::drain},
                             {profile_.partition_weight, &Nemesis::partition},
                             {profile_.one_way_weight, &Nemesis::cut_one_way},
+                            {profile_.detour_weight, &Nemesis::divert_clients},
                             {profile_.reset_weight, &Nemesis::reset_connections},
                             {profile_.clog_weight, &Nemesis::clog},
                             {profile_.slow_disk_weight, &Nemesis::slow_disk},
@@ -175,12 +176,35 @@ void Nemesis::cut_off(NodeProcess& node, double client_chance, Duration duration
   for (std::uint32_t client = 0; client < profile_.workload.clients; ++client) {
     if (random_.chance(client_chance)) others.push_back(client_host(client));
   }
-  world_.partition({node.id()}, others);
-  later(duration, [this, id = node.id(), others] {
+  separate(node.id(), others, duration);
+}
+
+void Nemesis::separate(HostId host, const std::vector<HostId>& others, Duration duration) {
+  world_.partition({host}, others);
+  later(duration, [this, host, others] {
     for (const HostId other : others) {
-      world_.unblock(id, other);
-      world_.unblock(other, id);
+      world_.unblock(host, other);
+      world_.unblock(other, host);
     }
+  });
+}
+
+// Clients reach no other node, and it reaches all but one. So it coordinates keys of which it has
+// no replica, and only it knows who misses them: until it is killed.
+void Nemesis::divert_clients(NodeProcess& node) {
+  ++counters_.detours;
+  const Duration duration = some_time();
+  std::vector<HostId> others;
+  for (const auto& other : nodes_) {
+    if (other->id() != node.id()) others.push_back(other->id());
+  }
+  for (std::uint32_t client = 0; client < profile_.workload.clients; ++client) {
+    separate(client_host(client), others, duration);
+  }
+  separate(node.id(), {others[random_.below(others.size())]}, duration);
+  if (random_.chance(0.5)) return;
+  later(random_.between(Duration(1), duration), [this, &node] {
+    if (active_ && node.running()) kill(node);
   });
 }
 

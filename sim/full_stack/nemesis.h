@@ -24,6 +24,7 @@ struct NemesisCounters {
   std::uint64_t drains = 0;
   std::uint64_t partitions = 0;
   std::uint64_t one_way_partitions = 0;
+  std::uint64_t detours = 0;
   std::uint64_t resets = 0;
   std::uint64_t clogs = 0;
   std::uint64_t slow_disks = 0;
@@ -62,6 +63,7 @@ class Nemesis {
   void drain(NodeProcess& node);
   void partition(NodeProcess& node);
   void cut_one_way(NodeProcess& node);
+  void divert_clients(NodeProcess& node);
   void reset_connections(NodeProcess& node);
   void clog(NodeProcess& node);
   void slow_disk(NodeProcess& node);
@@ -72,6 +74,7 @@ class Nemesis {
 
   void freeze(NodeProcess& node, Duration duration);
   void cut_off(NodeProcess& node, double client_chance, Duration duration);
+  void separate(HostId host, const std::vector<HostId>& others, Duration duration);
   void boot_later(NodeProcess& node, Duration delay);
   void die_young(NodeProcess& node, std::uint64_t times);
   void later(Duration delay, std::function<void()> what);

@@ -72,6 +72,17 @@ void ailing_disks(FullProfile& p, Random& random) {
   p.workload.think_max = random.between(Duration(milliseconds(200)), Duration(seconds(2)));
 }
 
+// Few faults and many keys: the next write of a key would hide that a replica has missed one.
+void detours(FullProfile& p, Random& random) {
+  p.fault_interval_max = random.between(Duration(seconds(10)), Duration(seconds(40)));
+  p.fault_duration_max = seconds(20);
+  p.detour_weight = 1;
+  p.workload.nodes = random.between(4, 7);
+  p.workload.keys = random.between(20, 100);
+  p.workload.think_max = random.between(Duration(milliseconds(500)), Duration(seconds(2)));
+  p.shards_max = random.chance(0.3) ? 3 : 1;
+}
+
 void crowds(FullProfile& p, Random& random) {
   p.workload.clients = random.between(1, 4);
   p.callers = static_cast<std::uint32_t>(random.between(40, 160) / p.workload.clients);
@@ -127,6 +138,10 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
   if (kind == "calm") return p;
   if (kind == "ailing") {
     ailing_disks(p, random);
+    return p;
+  }
+  if (kind == "detours") {
+    detours(p, random);
     return p;
   }
   if (kind == "congested") {

@@ -38,6 +38,7 @@ struct FullProfile {
   double drain_weight = 0;       // stopped in good order, started again later
   double partition_weight = 0;   // a node from the others, with or without the clients
   double one_way_weight = 0;     // between two hosts, one direction
+  double detour_weight = 0;      // clients reach one node only, and it not all others
   double reset_weight = 0;       // every connection between two hosts
   double clog_weight = 0;        // packets from one host to another are held
   double slow_disk_weight = 0;
@@ -65,6 +66,7 @@ struct FullProfile {
   /// "single": everything but lost disks, one node that has the only replica of each key;
   /// "homes": everything, and nodes disagree about who is to be home;
   /// "ailing": disks are slow or unreadable for a while, and nobody restarts;
+  /// "detours": clients write through nodes that have no replica of their keys;
   /// "crowded": everything, and programs ask more at once than links carry or nodes admit;
   /// "congested": the same without faults;
   /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut", "-isolate": the single faults above;

@@ -438,7 +438,7 @@ Result<FullRunReport> run_full_stack(const FullRunOptions& options) {
     return fail(ErrorCode::usage,
                 "unknown profile '" + options.profile +
                     "'; of the full stack there are calm, hostile, contention, "
-                    "wide, listing, shards, single, homes, ailing, crowded, congested, "
+                    "wide, listing, shards, single, homes, ailing, detours, crowded, congested, "
                     "and failover- with kill, vanish, freeze, drain, cut or isolate");
   }
   return Run(options, *std::move(profile), random).run();

@@ -52,6 +52,7 @@ std::vector<Block> blocks() {
   for (std::uint64_t i = 0; i < 2; ++i) out.push_back({"crowded", i, 30});
   out.push_back({"congested", 0, 30});
   out.push_back({"ailing", 0, 60});
+  out.push_back({"detours", 0, 30});
   out.push_back({"calm", 0, 60});
   for (const char* fault : {"kill", "vanish", "freeze", "drain", "cut", "isolate"}) {
     out.push_back({std::string("failover-") + fault, 0, 4});
@@ -128,6 +129,15 @@ TEST(FullStack, EveryFaultFires) {
     }
   }
   for (const auto& [fault, times] : unseen) ADD_FAILURE() << fault << " never fired";
+}
+
+TEST(FullStack, TheFaultsThatHaveAProfileToThemselvesFire) {
+  const auto ailing = run_full_stack({.seed = 1, .profile = "ailing"});
+  const auto detours = run_full_stack({.seed = 1, .profile = "detours"});
+  ASSERT_TRUE(ailing && detours);
+  EXPECT_GT(ailing->nemesis.unreadable_disks, 0u);
+  EXPECT_GT(ailing->disks.read_io_errors, 0u);
+  EXPECT_GT(detours->nemesis.detours, 0u);
 }
 
 TEST(FullStack, ListingsMeetKeysThatReplicasDoNotAgreeOn) {
