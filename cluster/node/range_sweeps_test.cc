@@ -369,11 +369,12 @@ class WriteFromOutside : public ::testing::Test {
     ASSERT_TRUE(w_.run_until_ended());
     ASSERT_EQ(ended.code, ErrorCode::ok);
   }
+  RangeToken range_of(const std::string& key) {
+    const Ring& ring = w_.process(2).node().store().ring();
+    return ring.end_of(ring.range_of(token_of("test", key)));
+  }
   Digest sum_at(NodeId node) {
-    const StoreNode& store = w_.process(node).node().store();
-    const Ring& ring = store.ring();
-    const RangeToken range = ring.end_of(ring.range_of(token_of("test", key_)));
-    return store.replica().leaves().tree_of(range)->sum().sum;
+    return w_.process(node).node().store().replica().leaves().tree_of(range_of(key_))->sum().sum;
   }
   std::uint64_t compared() {
     std::uint64_t sum = 0;
@@ -414,6 +415,29 @@ TEST_F(WriteFromOutside, ManyBringOneComparisonOfTheirRange) {
   }
   w_.world.run_for(5min);
   EXPECT_EQ(compared() - before, 3 * 2u);
+}
+
+// Clients go to other nodes just when replicas refuse: comparisons would add to that.
+TEST_F(WriteFromOutside, AReplicaThatKeepsMissingWritesComparesOnlyAfterwards) {
+  testing::NodeProcess& ailing = w_.process(replicas().nodes[0]);
+  const std::uint64_t& compared = ailing.node().sweeps().counters().ranges_compared;
+  const std::uint64_t before = compared;
+  write_through(1);
+  w_.world.run_for(1s);  // it may be the last to get it
+  ailing.disk().options().read_io_error_chance = 1;
+  const auto client = w_.client_of(ailing.id(), ++host_);
+  for (int second = 0; second < 90; ++second) {
+    for (int i = 0; i < 10; ++i) {
+      // Where they differ a comparison has to read, and fails before it is counted.
+      const std::string other = std::to_string(10 * second + i);
+      if (range_of(other) != range_of(key_)) w_.put(*client, other, nullptr);
+    }
+    w_.world.run_for(1s);
+  }
+  EXPECT_EQ(compared, before);
+  ailing.disk().options().read_io_error_chance = 0;
+  w_.world.run_for(10s);
+  EXPECT_GT(compared, before);
 }
 
 TEST_F(WriteFromOutside, OneThroughAReplicaBringsNone) {
