@@ -83,6 +83,21 @@ void detours(FullProfile& p, Random& random) {
   p.shards_max = random.chance(0.3) ? 3 : 1;
 }
 
+// Every kind of fault, but so seldom, and on so many keys, that the next fault or write does not
+// mend what the last one has left.
+void seldom_faults(FullProfile& p, Random& random) {
+  if (random.chance(0.3)) bad_network(p, random);
+  all_faults(p, random);
+  p.unreadable_disk_weight = random.chance(0.5) ? random.unit() : 0;
+  p.detour_weight = random.chance(0.5) ? random.unit() : 0;
+  p.fault_interval_max = random.between(Duration(seconds(2)), Duration(seconds(20)));
+  p.fault_duration_max = random.between(Duration(milliseconds(500)), Duration(seconds(20)));
+  p.workload.nodes = random.between(3, 6);
+  p.workload.keys = random.between(50, 150);
+  p.workload.think_max = random.between(Duration(milliseconds(50)), Duration(seconds(1)));
+  p.shards_max = random.chance(0.3) ? 3 : 1;
+}
+
 void crowds(FullProfile& p, Random& random) {
   p.workload.clients = random.between(1, 4);
   p.callers = static_cast<std::uint32_t>(random.between(40, 160) / p.workload.clients);
@@ -142,6 +157,10 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
   }
   if (kind == "detours") {
     detours(p, random);
+    return p;
+  }
+  if (kind == "sparse") {
+    seldom_faults(p, random);
     return p;
   }
   if (kind == "congested") {

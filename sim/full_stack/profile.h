@@ -67,6 +67,7 @@ struct FullProfile {
   /// "homes": everything, and nodes disagree about who is to be home;
   /// "ailing": disks are slow or unreadable for a while, and nobody restarts;
   /// "detours": clients write through nodes that have no replica of their keys;
+  /// "sparse": everything, but seldom, and many keys;
   /// "crowded": everything, and programs ask more at once than links carry or nodes admit;
   /// "congested": the same without faults;
   /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut", "-isolate": the single faults above;

@@ -435,11 +435,12 @@ Result<FullRunReport> run_full_stack(const FullRunOptions& options) {
   Random random(options.seed);
   auto profile = FullProfile::draw(options.profile, random);
   if (!profile) {
-    return fail(ErrorCode::usage,
-                "unknown profile '" + options.profile +
-                    "'; of the full stack there are calm, hostile, contention, "
-                    "wide, listing, shards, single, homes, ailing, detours, crowded, congested, "
-                    "and failover- with kill, vanish, freeze, drain, cut or isolate");
+    return fail(
+        ErrorCode::usage,
+        "unknown profile '" + options.profile +
+            "'; of the full stack there are calm, hostile, contention, "
+            "wide, listing, shards, single, homes, ailing, detours, sparse, crowded, congested, "
+            "and failover- with kill, vanish, freeze, drain, cut or isolate");
   }
   return Run(options, *std::move(profile), random).run();
 }
