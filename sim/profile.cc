@@ -111,7 +111,13 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
   }
   if (kind == "repair") {
     // Repairs of one key all the time, while others compare and swap it through any node.
-    if (random.chance(0.5)) add_bad_messages(p, random);
+    if (random.chance(0.5)) {
+      add_bad_messages(p, random);
+    } else {
+      // Some messages take as long as a whole repair, and no loss makes the writers give up.
+      p.messages.latency_max =
+          random.between(Duration(milliseconds(5)), Duration(milliseconds(20)));
+    }
     p.keys = 1;
     p.operations = 400;
     p.ttl_share = 0;
