@@ -20,6 +20,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare  # noqa: E402
+from network_hosts import Host, join  # noqa: E402
 
 Load = collections.namedtuple("Load", "link megabits name value_bytes outstanding")
 LOADS = [Load("client", 100, "get", 16_000_000, 1), Load("client", 100, "get", 100_000, 200),
@@ -28,36 +29,6 @@ LOADS = [Load("client", 100, "get", 16_000_000, 1), Load("client", 100, "get", 1
          Load("client", 10, "put", 1_000_000, 4), Load("client", 10, "put", 100_000, 64),
          Load("nodes", 50, "put", 1_000_000, 16), Load("nodes", 50, "put", 100_000, 64),
          Load("nodes", 3, "rebuild", 16_000_000, 1), Load("nodes", 20, "catch-up", 4_000_000, 4)]
-
-
-class Host(contextlib.AbstractContextManager):
-    """A network namespace. It lasts as long as a process that waits for this one's end."""
-
-    def __init__(self):
-        self.holder = subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; exec cat"],
-                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        if not self.holder.stdout.readline():
-            sys.exit("slow_links: no network namespace could be made")
-        self.enter = ["nsenter", "--net", "--target", str(self.holder.pid)]
-
-    def __exit__(self, *_):
-        self.holder.communicate()
-
-    def run(self, script):
-        subprocess.run([*self.enter, "sh", "-ec", script], check=True)
-
-    def slow_down(self, device, megabits):
-        self.run(f"tc qdisc add dev {device} root tbf rate {megabits}mbit burst 32k latency 50ms")
-
-
-def join(nodes, client):
-    """So that the client's 127.0.0.1 is that of the nodes, beyond the device `wire`."""
-    nodes.run("ip link set lo up mtu 1500;"
-              f"ip link add name wire type veth peer name wire netns {client.holder.pid}")
-    for number, host in enumerate((nodes, client), 1):
-        host.run(f"ip address add 10.0.0.{number}/24 dev wire; ip link set wire up;"
-                 "echo 1 >/proc/sys/net/ipv4/conf/wire/route_localnet")
-    client.run("ip route add default via 10.0.0.1")
 
 
 def run(greyctl, *arguments):

@@ -10,7 +10,7 @@
 # systemd-analyze and valgrind for what is checked by them), docs (the reference of the client library), lint
 # (formatter and static checks), fuzz (clang with libFuzzer and sanitizers), compare (the peers of
 # `make compare`, whose services are switched off again: the comparison starts its own; perf for
-# its profiles; tc for bench/slow_links.py), all.
+# its profiles; ip and tc for scripts in bench/), all.
 set -euo pipefail
 
 declare -A groups=(
