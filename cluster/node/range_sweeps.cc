@@ -102,11 +102,14 @@ void RangeSweeps::compare_all_with(NodeId peer, bool only_own) {
 void RangeSweeps::on_written_from_outside(const std::set<RangeToken>& ranges) {
   const MonotonicTime now = executor_.now();
   for (const RangeToken range : ranges) {
-    written_from_outside_.try_emplace(range, now + options_.outside_delay);
+    outside_.try_emplace(range, now + options_.outside_delay).first->second.was_written = true;
   }
-  std::erase_if(written_from_outside_, [&](const auto& written) {
-    return written.second <= now && compare_range(written.first);
+  std::erase_if(outside_, [now](const auto& range) {
+    return range.second.due <= now && !range.second.was_written;
   });
+  for (auto& [range, outside] : outside_) {
+    if (outside.due <= now && compare_range(range)) outside = {now + options_.outside_interval};
+  }
 }
 
 bool RangeSweeps::compare_range(RangeToken range) {

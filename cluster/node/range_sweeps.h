@@ -43,8 +43,10 @@ struct SweepOptions {
   /// than the second after the first one.
   Duration calm_time = std::chrono::seconds(5);
   Duration calm_wait_max = std::chrono::minutes(10);
-  /// After a write from outside a range's replicas. It is not compared more often for such writes.
+  /// After a write from outside a range's replicas. While such writes go on it is compared once in
+  /// the second, since each time all replicas of a busy range have to count it.
   Duration outside_delay = std::chrono::minutes(1);
+  Duration outside_interval = std::chrono::minutes(4);
   std::size_t at_once_max = 4;
 };
 
@@ -131,6 +133,11 @@ class RangeSweeps {
   struct Missed {
     MonotonicTime first, last;
   };
+  /// Of a range that is written from outside, or was until lately.
+  struct Outside {
+    MonotonicTime due;
+    bool was_written = false;  // since the last comparison for that reason
+  };
 
   void compare_all_with(NodeId peer, bool only_own);
   /// False if a comparison of it is under way, which may have begun too early.
@@ -159,8 +166,8 @@ class RangeSweeps {
   std::vector<Pair> pairs_;                                // by range
   std::set<std::pair<MonotonicTime, std::size_t>> order_;  // of those not under way, by due time
   std::map<NodeId, Catching> catching_up_;
-  std::map<NodeId, Missed> missed_;                           // not compared since
-  std::map<RangeToken, MonotonicTime> written_from_outside_;  // when each is to be compared
+  std::map<NodeId, Missed> missed_;  // not compared since
+  std::map<RangeToken, Outside> outside_;
   std::size_t own_pairs_ = 0;
   std::size_t running_ = 0;
   transport::TimerId timer_ = 0;

@@ -417,6 +417,23 @@ TEST_F(WriteFromOutside, ManyBringOneComparisonOfTheirRange) {
   EXPECT_EQ(compared() - before, 3 * 2u);
 }
 
+// Each has the busy ranges of all three replicas counted.
+TEST_F(WriteFromOutside, SteadyOnesAreComparedSeldom) {
+  const SweepOptions options;
+  const std::uint64_t before = compared();
+  for (Duration passed{}; passed < 2 * options.outside_interval; passed += 10s) {
+    write_through(1);
+    w_.world.run_for(10s);
+  }
+  EXPECT_EQ(compared() - before, 2 * 3 * 2u);
+  w_.world.run_for(options.outside_interval);  // the last ones are not forgotten
+  EXPECT_EQ(compared() - before, 3 * 3 * 2u);
+  w_.world.run_for(options.outside_interval);
+  write_through(1);
+  w_.world.run_for(options.outside_delay + 10s);
+  EXPECT_EQ(compared() - before, 4 * 3 * 2u);
+}
+
 // Clients go to other nodes just when replicas refuse: comparisons would add to that.
 TEST_F(WriteFromOutside, AReplicaThatKeepsMissingWritesComparesOnlyAfterwards) {
   testing::NodeProcess& ailing = w_.process(replicas().nodes[0]);
