@@ -43,9 +43,9 @@ struct SweepOptions {
   /// than the second after the first one.
   Duration calm_time = std::chrono::seconds(5);
   Duration calm_wait_max = std::chrono::minutes(10);
-  /// After a write from outside a range's replicas. While such writes go on it is compared once in
-  /// the second, since each time all replicas of a busy range have to count it.
+  /// From a write from outside a range's replicas to its comparison.
   Duration outside_delay = std::chrono::minutes(1);
+  /// Between comparisons while such writes go on: all replicas of a busy range count it for each.
   Duration outside_interval = std::chrono::minutes(4);
   std::size_t at_once_max = 4;
 };
