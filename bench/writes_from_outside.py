@@ -3,7 +3,7 @@
 
     bench/writes_from_outside.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
-Two fifths of its writes have a coordinator without a replica, so their ranges are compared (ADR
+Two fifths of its writes have a coordinator without a replica, so replicas check them (ADR
 0020). It puts 100 values a second, while other clients overwrite many keys at a fixed rate. Beside
 that cluster runs a second one, whose client reaches all nodes: the same load on the same machine
 at the same time. A turn takes eight minutes, root and the package iproute2. Prints a table
@@ -83,8 +83,12 @@ def measure(greyctl, load):
     """As observe(), of both clusters: first that whose client reaches all nodes."""
     both_filled = threading.Barrier(2)
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
-        return list(pool.map(lambda reaches_all: observe(greyctl, load, reaches_all, both_filled),
-                             (True, False)))
+        runs = [pool.submit(observe, greyctl, load, reaches_all, both_filled)
+                for reaches_all in (True, False)]
+        first = next(concurrent.futures.as_completed(runs))
+        both_filled.abort()  # if that one has failed, the other is not to wait for it
+        first.result()
+        return [run.result() for run in runs]
 
 
 def main():
