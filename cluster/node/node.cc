@@ -401,7 +401,7 @@ void Node::watch_peers() {
     seen.health = peer.verdict.health;
     seen.connections = connections;
   }
-  sweeps_.on_written_from_outside(store_.take_written_from_outside());
+  sweeps_.on_written_from_outside(store_.check_outside_writes());
   watch_due_ = now + watch_interval;
   watch_timer_ = environment_.transport.schedule_at(watch_due_, [this] { watch_peers(); });
 }

@@ -5,7 +5,7 @@
 //
 // Of two replicas the first in ring order compares. What only the other one has a record of, it
 // tells back (missed_keys.h). A node that knows of writes that were missed compares, whichever of
-// the two it is; so does one that has accepted a write from outside the range's replicas.
+// the two it is; so does one with writes from outside that it cannot check (outside_writes.h).
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -89,7 +89,7 @@ class RangeSweeps {
   /// Every now and then, of a peer that is up: whether it or this node may have missed a write
   /// since the last call, which no hint remembers.
   void on_peer_watched(NodeId peer, bool writes_were_missed);
-  /// Every now and then: StoreNode::take_written_from_outside(). Pairs stay in sync until their
+  /// Every now and then: StoreNode::check_outside_writes(). Pairs stay in sync until their
   /// comparison, since hardly any such write is missed.
   void on_written_from_outside(const std::set<RangeToken>& ranges);
   /// Drops what is under way; the links to the peers may go after this.

@@ -362,10 +362,10 @@ class WriteFromOutside : public ::testing::Test {
     const KeyName name = KeyName::make("test", key_, token_of("test", key_));
     return w_.process(1).node().store().placement_of(name).replicas;
   }
-  void write_through(NodeId node) {
+  void write_through(NodeId node, std::size_t value_bytes) {
     const auto client = w_.client_of(node, ++host_);
     testing::Ended ended;
-    w_.put(*client, key_, &ended);
+    w_.put(*client, key_, SharedBytes(Bytes(value_bytes, 'v')), &ended);
     ASSERT_TRUE(w_.run_until_ended());
     ASSERT_EQ(ended.code, ErrorCode::ok);
   }
@@ -383,34 +383,92 @@ class WriteFromOutside : public ::testing::Test {
     }
     return sum;
   }
+  std::uint64_t checked() {
+    std::uint64_t sum = 0;
+    for (const auto& process : w_.processes) {
+      sum += process->node().store().repairer().counters().keys_checked;
+    }
+    return sum;
+  }
 
+  static constexpr std::size_t small = 100;
+  static constexpr std::size_t large = OutsideWrites::value_bytes_max + 1;
   NodeWorld w_{1, {}, {}, 5};
   std::string key_ = "k";
   transport::sim::HostId host_ = 50;
 };
 
+/// No replica loses sight of another, and the hints go with the coordinator.
 class MissedWriteFromOutside : public WriteFromOutside,
-                               public ::testing::WithParamInterface<std::size_t> {};
+                               public ::testing::WithParamInterface<std::size_t> {
+ protected:
+  void SetUp() override {
+    WriteFromOutside::SetUp();
+    w_.world.partition({1}, {replicas().nodes[GetParam()]});
+    w_.world.run_for(3s);
+    replicas_ = replicas();
+  }
+  bool is_mended() {
+    return sum_at(replicas_.nodes[GetParam()]) == sum_at(replicas_.nodes[(GetParam() + 1) % 3]);
+  }
+
+  ReplicaSet replicas_;
+};
 INSTANTIATE_TEST_SUITE_P(ByEachReplica, MissedWriteFromOutside, ::testing::Values(0, 1, 2));
 
-// No replica loses sight of another, and the hint goes with the coordinator.
-TEST_P(MissedWriteFromOutside, IsFoundByTheOthers) {
-  const NodeId lacks = replicas().nodes[GetParam()];
-  const NodeId has = replicas().nodes[(GetParam() + 1) % 3];
-  w_.world.partition({1}, {lacks});
-  w_.world.run_for(3s);
-  write_through(1);
+TEST_P(MissedWriteFromOutside, IsFoundByTheOthersWithinSeconds) {
+  write_through(1, small);
   w_.process(1).kill();
-  w_.world.run_for(10s);
-  ASSERT_NE(sum_at(lacks), sum_at(has));
-  w_.world.run_for(SweepOptions().outside_delay);
-  EXPECT_EQ(sum_at(lacks), sum_at(has));
+  ASSERT_FALSE(is_mended());
+  w_.world.run_for(3s);
+  EXPECT_TRUE(is_mended());
 }
 
-TEST_F(WriteFromOutside, ManyBringOneComparisonOfTheirRange) {
+TEST_P(MissedWriteFromOutside, OfALargeValueIsFoundByComparing) {
+  write_through(1, large);
+  w_.process(1).kill();
+  w_.world.run_for(10s);
+  ASSERT_FALSE(is_mended());
+  w_.world.run_for(SweepOptions().outside_delay);
+  EXPECT_TRUE(is_mended());
+}
+
+TEST_P(MissedWriteFromOutside, MoreThanAreRememberedAreFoundByComparing) {
+  const auto client = w_.client_of(1, ++host_);
+  std::size_t written = 0;
+  for (int number = 0; written < 2000; ++number) {
+    // Long names, so that few fill the room.
+    const std::string other = std::to_string(number) + std::string(500, 'k');
+    if (range_of(other) != range_of(key_)) continue;
+    w_.put(*client, other, nullptr);
+    if (++written % 50 == 0) {
+      ASSERT_TRUE(w_.run_until_ended());
+    }
+  }
+  w_.process(1).kill();
+  w_.world.run_for(30s);
+  ASSERT_FALSE(is_mended());
+  w_.world.run_for(SweepOptions().outside_delay);
+  EXPECT_TRUE(is_mended());
+}
+
+// A comparison would have the busy ranges of all three replicas counted.
+TEST_F(WriteFromOutside, SteadySmallOnesBringAFewChecksAndNoComparison) {
+  const std::uint64_t compared_before = compared(), checked_before = checked();
+  for (int i = 0; i < 100; ++i) {
+    write_through(1, small);
+    w_.world.run_for(100ms);
+  }
+  w_.world.run_for(5min);
+  EXPECT_EQ(compared(), compared_before);
+  EXPECT_GT(checked(), checked_before);
+  EXPECT_LE(checked() - checked_before, 3 * 10u);
+}
+
+TEST_F(WriteFromOutside, ManyLargeOnesBringOneComparisonOfTheirRange) {
   const std::uint64_t before = compared();
   for (int i = 0; i < 20; ++i) {
-    write_through(1);
+    write_through(1, large);
     w_.world.run_for(1s);
   }
   w_.world.run_for(5min);
@@ -418,18 +476,18 @@ TEST_F(WriteFromOutside, ManyBringOneComparisonOfTheirRange) {
 }
 
 // Each has the busy ranges of all three replicas counted.
-TEST_F(WriteFromOutside, SteadyOnesAreComparedSeldom) {
+TEST_F(WriteFromOutside, SteadyLargeOnesAreComparedSeldom) {
   const SweepOptions options;
   const std::uint64_t before = compared();
   for (Duration passed{}; passed < 2 * options.outside_interval; passed += 10s) {
-    write_through(1);
+    write_through(1, large);
     w_.world.run_for(10s);
   }
   EXPECT_EQ(compared() - before, 2 * 3 * 2u);
   w_.world.run_for(options.outside_interval);  // the last ones are not forgotten
   EXPECT_EQ(compared() - before, 3 * 3 * 2u);
   w_.world.run_for(options.outside_interval);
-  write_through(1);
+  write_through(1, large);
   w_.world.run_for(options.outside_delay + 10s);
   EXPECT_EQ(compared() - before, 4 * 3 * 2u);
 }
@@ -439,7 +497,7 @@ TEST_F(WriteFromOutside, AReplicaThatKeepsMissingWritesComparesOnlyAfterwards) {
   testing::NodeProcess& ailing = w_.process(replicas().nodes[0]);
   const std::uint64_t& compared = ailing.node().sweeps().counters().ranges_compared;
   const std::uint64_t before = compared;
-  write_through(1);
+  write_through(1, large);
   w_.world.run_for(1s);  // it may be the last to get it
   ailing.disk().options().read_io_error_chance = 1;
   const auto client = w_.client_of(ailing.id(), ++host_);
@@ -458,10 +516,12 @@ TEST_F(WriteFromOutside, AReplicaThatKeepsMissingWritesComparesOnlyAfterwards) {
 }
 
 TEST_F(WriteFromOutside, OneThroughAReplicaBringsNone) {
-  const std::uint64_t before = compared();
-  for (std::size_t i = 0; i < 3; ++i) write_through(replicas().nodes[i]);
+  const std::uint64_t before = compared() + checked();
+  for (std::size_t i = 0; i < 3; ++i) {
+    for (const std::size_t bytes : {small, large}) write_through(replicas().nodes[i], bytes);
+  }
   w_.world.run_for(5min);
-  EXPECT_EQ(compared(), before);
+  EXPECT_EQ(compared() + checked(), before);
 }
 
 // Node 1 has the only copy that is left.

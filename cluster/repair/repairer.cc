@@ -18,12 +18,22 @@ static constexpr int tries_max = 5;
 static constexpr std::size_t own_bytes_max = 1u << 20;
 // Enough to keep the window busy until whoever has more looks again.
 static constexpr std::size_t backlog_keys = 1000;
+// Checks alone make no backlog, and leave most of the room to keys that are known to be missed.
+static constexpr std::size_t ahead_of_check_keys_max = backlog_keys / 4;
 // So much of the rate may be used at once.
 static constexpr Duration burst = std::chrono::milliseconds(50);
 
 bool Repairer::note_lagging(const KeyName& key, NodeId node, MonotonicTime now) {
-  Hints& hints = hints_for(node);
   ++counters_.hints;
+  return add(hints_for(node), key, now);
+}
+
+bool Repairer::check(const KeyName& key, MonotonicTime now) {
+  Hints& own = hints_for(options_.self);
+  return own.keys.size() < ahead_of_check_keys_max && add(own, key, now);
+}
+
+bool Repairer::add(Hints& hints, const KeyName& key, MonotonicTime now) {
   if (hints.keys.empty()) hints.not_before = now + options_.hint_delay;
   wake_at(hints.not_before);
   return remember(hints, key, 0);

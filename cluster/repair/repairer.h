@@ -66,6 +66,9 @@ class Repairer {
   /// `node` may have missed the newest record of the key; this node itself: nobody knows who.
   /// False if there is no room to remember it.
   bool note_lagging(const KeyName& key, NodeId node, MonotonicTime now);
+  /// A key that most likely no replica lacks. False, and nothing is remembered, if it would be in
+  /// the way of those that one does.
+  bool check(const KeyName& key, MonotonicTime now);
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   void on_no_reply(NodeId from, const RequestId& id, MonotonicTime now);
   void on_settled(std::uint64_t repair, bool ok, MonotonicTime now);
@@ -103,6 +106,8 @@ class Repairer {
   void on_late(std::uint64_t id, MonotonicTime now);
   void start_some(MonotonicTime now);
   Hints& hints_for(NodeId node);
+  /// As note_lagging(), but that it is not counted as a miss.
+  bool add(Hints& hints, const KeyName& key, MonotonicTime now);
   /// False if it was dropped.
   bool remember(Hints& hints, const KeyName& key, int tries);
   void try_again(const Running& failed, MonotonicTime now);

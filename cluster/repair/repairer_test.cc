@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "cluster/repair/outside_writes.h"
+
 namespace grey::cluster {
 namespace {
 
@@ -91,6 +93,19 @@ TEST_F(RepairerTest, WithoutRoomThereItIsDroppedForBoth) {
   answer();
   EXPECT_EQ(repairer_.hints_dropped_for(3), 2u);
   EXPECT_EQ(repairer_.hints_dropped_for(2), 1u);
+}
+
+TEST_F(RepairerTest, ChecksAreNoMissesAndMakeNoBacklog) {
+  std::size_t taken = 0;
+  while (repairer_.check(KeyName::make("t", std::to_string(taken), 1), now_)) ++taken;
+  EXPECT_GE(taken, OutsideWrites::batch_keys_max);
+  EXPECT_FALSE(repairer_.has_backlog());
+  EXPECT_EQ(repairer_.counters().hints + repairer_.counters().hints_dropped, 0u);
+  for (int round = 0; round < 100; ++round) {
+    pass(100ms);
+    answer();
+  }
+  EXPECT_EQ(begun(), taken);
 }
 
 class RepairerWithFullHints : public RepairerTest {

@@ -56,6 +56,7 @@ StoreNode::StoreNode(const StoreNodeOptions& options, const Ring& ring,
       coordinator_(options.coordinator, random, *this),
       copies_(replica_, coordinator_, engine),
       repairer_(repair_options(options), *this),
+      outside_(options.repair.hint_bytes_max),
       fences_(options.coordinator.epoch, fence_patience * options.repair.step_timeout, *this) {
   replica_.tell_of_misses([this](const KeyName& key) {
     note_lagging(key, self_);
@@ -162,13 +163,23 @@ void StoreNode::on_peer_request(const ReplicaRequest& request, Replica::ReplyCal
   });
 }
 
-// Noted with the answer: a comparison that began before it might not see the record.
+// Noted with the answer: a look that began before it might not see the record.
 void StoreNode::accept_from_outside(const ReplicaRequest& request, Replica::ReplyCallback&& reply) {
-  replica_.handle(request, [this, range = request.range,
+  replica_.handle(request, [this, range = request.range, key = request.key,
+                            value_bytes = record_of(request)->value.size(),
                             reply = std::move(reply)](const ReplicaReply& answer) mutable {
-    if (answer.granted) written_from_outside_.insert(range);
+    if (answer.granted) outside_.note(range, key, value_bytes);
     reply(answer);
   });
+}
+
+std::set<RangeToken> StoreNode::check_outside_writes() {
+  const MonotonicTime now = executor_.now();
+  for (const KeyName& key : outside_.take_keys(now)) {
+    if (!repairer_.check(key, now)) outside_.leave_to_comparison(placement_of(key).range);
+  }
+  arm();
+  return outside_.take_ranges();
 }
 
 void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {

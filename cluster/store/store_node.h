@@ -15,6 +15,7 @@
 
 #include "base/random.h"
 #include "cluster/register/coordinator.h"
+#include "cluster/repair/outside_writes.h"
 #include "cluster/repair/range_fence.h"
 #include "cluster/repair/repairer.h"
 #include "cluster/ring/ring.h"
@@ -85,11 +86,9 @@ class StoreNode final : private CoordinatorEnvironment,
   /// Grows whenever this node's replica goes without a write that no hint is sure to bring it: it
   /// was overloaded, its disk failed, or the hints were full. Only a comparison finds those.
   std::uint64_t own_misses() const noexcept;
-  /// The ranges that were written, since the last call, by a coordinator that has no replica of
-  /// them. Only it knows who has missed such a write; it cannot compare, and may forget.
-  std::set<RangeToken> take_written_from_outside() {
-    return std::exchange(written_from_outside_, {});
-  }
+  /// To be called once a second or more often: checks keys that a coordinator without a replica
+  /// has written (outside_writes.h). Returns the ranges of those that are left to a comparison.
+  std::set<RangeToken> check_outside_writes();
 
   /// Has the range's replicas promise a new ballot of this node, above all that it knows and above
   /// `round_above`. `done` gets it once all but the excepted one (0: all) have: none of them
@@ -201,7 +200,7 @@ class StoreNode final : private CoordinatorEnvironment,
   CopyAnswers copies_;
   Repairer repairer_;
   std::uint64_t own_hints_dropped_ = 0;
-  std::set<RangeToken> written_from_outside_;
+  OutsideWrites outside_;
   RangeFences fences_;
   std::unordered_map<std::uint64_t, std::move_only_function<void(Result<Ballot>)>> fence_callbacks_;
   OperationHandle next_handle_ = 1;

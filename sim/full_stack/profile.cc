@@ -81,6 +81,8 @@ void detours(FullProfile& p, Random& random) {
   p.workload.keys = random.between(20, 100);
   p.workload.think_max = random.between(Duration(milliseconds(500)), Duration(seconds(2)));
   p.shards_max = random.chance(0.3) ? 3 : 1;
+  // Room for a name or two at most: the other writes are left to comparisons.
+  if (random.chance(0.5)) p.node_hint_bytes = random.between(0, 400);
 }
 
 // Every kind of fault, but so seldom, and on so many keys, that the next fault or write does not

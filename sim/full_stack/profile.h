@@ -23,6 +23,7 @@ struct FullProfile {
   std::uint32_t callers = 1;
   std::optional<std::uint32_t> node_operations_max;       // overload.operations_max
   std::optional<std::uint64_t> node_memory_budget_bytes;  // memory.budget_bytes
+  std::optional<std::uint64_t> node_hint_bytes;           // repair.hint_bytes
   bool must_carry_all = false;   // whatever nodes refuse, no operation may fail for it
   std::size_t listers = 0;       // programs that list all keys, again and again
   std::uint16_t shards_max = 1;  // every start of a node draws how many it has

@@ -82,6 +82,7 @@ class Run {
     config.tombstone_age = age > Duration(0) ? age : std::chrono::hours(24);
     config.scrub_interval = seconds(10);
     if (const auto limit = profile_.node_operations_max) config.overload_operations_max = *limit;
+    config.hint_bytes_max = profile_.node_hint_bytes.value_or(config.hint_bytes_max);
     if (const auto bytes = profile_.node_memory_budget_bytes) {
       config.memory_budget_bytes = *bytes;
       config.connections_max = 64;  // that the smallest budget has room for
