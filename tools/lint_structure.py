@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Checks what no compiler checks: who may know whom, where the outside world may be touched, how
-large a file may grow. Prints `file:line: message` for each fault; exit status 1 if there is one.
+large a file may grow, that links lead somewhere. Prints `file:line: message` for each fault; exit
+status 1 if there is one.
 
     tools/lint_structure.py [root]
 
@@ -13,7 +14,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-from structure import batches, modules, rules, source  # noqa: E402
+from structure import batches, links, modules, rules, source  # noqa: E402
 
 SKIPPED = {".git", "build", ".cache", "__pycache__"}
 CODE_ENDINGS = (".cc", ".h")
@@ -67,6 +68,8 @@ class Lint:
         for name in self.files:
             if name.endswith(rules.TEXT_ENDINGS):
                 self.check_text(name)
+            if name.endswith(".md"):
+                self.check_links(name)
             if name.endswith(CODE_ENDINGS):
                 sizes.append(self.check_size(name))
                 code = codes[name] = source.strip(self.read(name))
@@ -181,6 +184,14 @@ class Lint:
             for rule in rules.TEXT_RULES:
                 if rule.regex.search(line):
                     self.fault(name, number, rule.message)
+
+    def check_links(self, name):
+        for line, path, anchor in links.targets(name, self.read(name)):
+            if path not in self.known:
+                if not any(file.startswith(path + "/") for file in self.files):
+                    self.fault(name, line, f"links to {path}, which is not in the tree")
+            elif anchor and path.endswith(".md") and anchor not in links.anchors(self.read(path)):
+                self.fault(name, line, f"links to #{anchor}, which is no heading of {path}")
 
     # ---- the end
 

@@ -77,6 +77,17 @@ class StructureTest(unittest.TestCase):
         self.assertEqual(status, 0, output)
         self.assertIn("0 faults", output)
 
+    def test_links_lead_somewhere(self):
+        page = {"docs/a.md": "# The `clock`'s rate\n## Twice\n## Twice\n```\n# Not [one](x)\n```\n"}
+        good = ("[a](../docs/a.md#the-clocks-rate) [b](../docs/a.md#twice-1) [c](error.h) "
+                "[d](../transport/) [e](https://example.org/#x) `f[0](1)`")
+        status, output = lint({**page, "base/README.md": good})
+        self.assertEqual(status, 0, output)
+        self.expect({**page, "base/README.md": "[a](docs/a.md)\n[b](../docs/a.md#not-one) [c](#x)"},
+                    "base/README.md:1: links to base/docs/a.md, which is not in the tree",
+                    "base/README.md:2: links to #not-one, which is no heading of docs/a.md",
+                    "base/README.md:2: links to #x, which is no heading of base/README.md")
+
     def test_undeclared_include(self):
         self.expect_line("protocol/wire.cc", '#include "transport/stream.h"', "includes")
         # Knowing transport_sim does not mean knowing what it knows, except for tests.
