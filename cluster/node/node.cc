@@ -401,7 +401,8 @@ void Node::watch_peers() {
     seen.health = peer.verdict.health;
     seen.connections = connections;
   }
-  sweeps_.on_written_from_outside(store_.check_outside_writes());
+  store_.check_outside_writes();
+  sweeps_.on_unchecked(store_.take_unchecked());
   watch_due_ = now + watch_interval;
   watch_timer_ = environment_.transport.schedule_at(watch_due_, [this] { watch_peers(); });
 }

@@ -99,16 +99,17 @@ void RangeSweeps::compare_all_with(NodeId peer, bool only_own) {
   arm();
 }
 
-void RangeSweeps::on_written_from_outside(const std::set<RangeToken>& ranges) {
+void RangeSweeps::on_unchecked(const std::set<RangeToken>& ranges) {
   const MonotonicTime now = executor_.now();
   for (const RangeToken range : ranges) {
-    outside_.try_emplace(range, now + options_.outside_delay).first->second.was_written = true;
+    unchecked_.try_emplace(range, now + options_.unchecked_delay).first->second.has_keys = true;
   }
-  std::erase_if(outside_, [now](const auto& range) {
-    return range.second.due <= now && !range.second.was_written;
+  std::erase_if(unchecked_, [now](const auto& range) {
+    return range.second.due <= now && !range.second.has_keys;
   });
-  for (auto& [range, outside] : outside_) {
-    if (outside.due <= now && compare_range(range)) outside = {now + options_.outside_interval};
+  for (auto& [range, unchecked] : unchecked_) {
+    if (unchecked.due > now || !compare_range(range)) continue;
+    unchecked = {now + options_.unchecked_interval};
   }
 }
 

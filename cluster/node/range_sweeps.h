@@ -5,7 +5,7 @@
 //
 // Of two replicas the first in ring order compares. What only the other one has a record of, it
 // tells back (missed_keys.h). A node that knows of writes that were missed compares, whichever of
-// the two it is; so does one with writes from outside that it cannot check (outside_writes.h).
+// the two it is; so does one with a key that it could not check (StoreNode::take_unchecked).
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -43,10 +43,10 @@ struct SweepOptions {
   /// than the second after the first one.
   Duration calm_time = std::chrono::seconds(5);
   Duration calm_wait_max = std::chrono::minutes(10);
-  /// From a write from outside a range's replicas to its comparison.
-  Duration outside_delay = std::chrono::minutes(1);
-  /// Between comparisons while such writes go on: all replicas of a busy range count it for each.
-  Duration outside_interval = std::chrono::minutes(4);
+  /// From a key that stays unchecked to the comparison of its range.
+  Duration unchecked_delay = std::chrono::minutes(1);
+  /// Between comparisons while more of them come: all replicas of a busy range count it for each.
+  Duration unchecked_interval = std::chrono::minutes(4);
   std::size_t at_once_max = 4;
 };
 
@@ -89,9 +89,9 @@ class RangeSweeps {
   /// Every now and then, of a peer that is up: whether it or this node may have missed a write
   /// since the last call, which no hint remembers.
   void on_peer_watched(NodeId peer, bool writes_were_missed);
-  /// Every now and then: StoreNode::check_outside_writes(). Pairs stay in sync until their
-  /// comparison, since hardly any such write is missed.
-  void on_written_from_outside(const std::set<RangeToken>& ranges);
+  /// Every now and then: StoreNode::take_unchecked(). Pairs stay in sync until their comparison,
+  /// since hardly any such key differs.
+  void on_unchecked(const std::set<RangeToken>& ranges);
   /// Drops what is under way; the links to the peers may go after this.
   void shut_down();
 
@@ -133,10 +133,10 @@ class RangeSweeps {
   struct Missed {
     MonotonicTime first, last;
   };
-  /// Of a range that is written from outside, or was until lately.
-  struct Outside {
+  /// Of a range that has unchecked keys, or had until lately.
+  struct Unchecked {
     MonotonicTime due;
-    bool was_written = false;  // since the last comparison for that reason
+    bool has_keys = false;  // since the last comparison for that reason
   };
 
   void compare_all_with(NodeId peer, bool only_own);
@@ -167,7 +167,7 @@ class RangeSweeps {
   std::set<std::pair<MonotonicTime, std::size_t>> order_;  // of those not under way, by due time
   std::map<NodeId, Catching> catching_up_;
   std::map<NodeId, Missed> missed_;  // not compared since
-  std::map<RangeToken, Outside> outside_;
+  std::map<RangeToken, Unchecked> unchecked_;
   std::size_t own_pairs_ = 0;
   std::size_t running_ = 0;
   transport::TimerId timer_ = 0;

@@ -424,12 +424,25 @@ TEST_P(MissedWriteFromOutside, IsFoundByTheOthersWithinSeconds) {
   EXPECT_TRUE(is_mended());
 }
 
+// It has refused no write, so it knows of no miss itself.
+TEST_P(MissedWriteFromOutside, IsFoundAlthoughItsChecksFailed) {
+  storage::MemoryDiskOptions& disk = w_.process(replicas_.nodes[GetParam()]).disk().options();
+  disk.read_io_error_chance = 1;
+  write_through(1, small);
+  w_.process(1).kill();
+  w_.world.run_for(20s);
+  ASSERT_FALSE(is_mended());
+  disk.read_io_error_chance = 0;
+  w_.world.run_for(2min);
+  EXPECT_TRUE(is_mended());
+}
+
 TEST_P(MissedWriteFromOutside, OfALargeValueIsFoundByComparing) {
   write_through(1, large);
   w_.process(1).kill();
   w_.world.run_for(10s);
   ASSERT_FALSE(is_mended());
-  w_.world.run_for(SweepOptions().outside_delay);
+  w_.world.run_for(SweepOptions().unchecked_delay);
   EXPECT_TRUE(is_mended());
 }
 
@@ -448,7 +461,7 @@ TEST_P(MissedWriteFromOutside, MoreThanAreRememberedAreFoundByComparing) {
   w_.process(1).kill();
   w_.world.run_for(30s);
   ASSERT_FALSE(is_mended());
-  w_.world.run_for(SweepOptions().outside_delay);
+  w_.world.run_for(SweepOptions().unchecked_delay);
   EXPECT_TRUE(is_mended());
 }
 
@@ -479,16 +492,16 @@ TEST_F(WriteFromOutside, ManyLargeOnesBringOneComparisonOfTheirRange) {
 TEST_F(WriteFromOutside, SteadyLargeOnesAreComparedSeldom) {
   const SweepOptions options;
   const std::uint64_t before = compared();
-  for (Duration passed{}; passed < 2 * options.outside_interval; passed += 10s) {
+  for (Duration passed{}; passed < 2 * options.unchecked_interval; passed += 10s) {
     write_through(1, large);
     w_.world.run_for(10s);
   }
   EXPECT_EQ(compared() - before, 2 * 3 * 2u);
-  w_.world.run_for(options.outside_interval);  // the last ones are not forgotten
+  w_.world.run_for(options.unchecked_interval);  // the last ones are not forgotten
   EXPECT_EQ(compared() - before, 3 * 3 * 2u);
-  w_.world.run_for(options.outside_interval);
+  w_.world.run_for(options.unchecked_interval);
   write_through(1, large);
-  w_.world.run_for(options.outside_delay + 10s);
+  w_.world.run_for(options.unchecked_delay + 10s);
   EXPECT_EQ(compared() - before, 4 * 3 * 2u);
 }
 

@@ -32,10 +32,8 @@ class OutsideWrites {
   explicit OutsideWrites(std::size_t bytes_max) : keys_(std::min(bytes_max, useful_bytes_max)) {}
 
   void note(RangeToken range, const KeyName& key, std::size_t value_bytes) {
-    if (value_bytes > value_bytes_max || !keys_.add(key, 0)) leave_to_comparison(range);
+    if (value_bytes > value_bytes_max || !keys_.add(key, 0)) ranges_.insert(range);
   }
-  /// Also for a key that take_keys() gave, if it cannot be checked.
-  void leave_to_comparison(RangeToken range) { ranges_.insert(range); }
 
   /// The keys that are to be checked now, oldest first. To be called at least once a period.
   std::vector<KeyName> take_keys(MonotonicTime now);

@@ -28,9 +28,10 @@ bool Repairer::note_lagging(const KeyName& key, NodeId node, MonotonicTime now) 
   return add(hints_for(node), key, now);
 }
 
-bool Repairer::check(const KeyName& key, MonotonicTime now) {
+void Repairer::check(const KeyName& key, MonotonicTime now) {
   Hints& own = hints_for(options_.self);
-  return own.keys.size() < ahead_of_check_keys_max && add(own, key, now);
+  if (own.keys.size() < ahead_of_check_keys_max && add(own, key, now)) return;
+  unchecked_.insert(environment_.placement_of(key).range);
 }
 
 bool Repairer::add(Hints& hints, const KeyName& key, MonotonicTime now) {
@@ -259,7 +260,7 @@ void Repairer::finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now
       ++counters_.keys_healed;
       break;
     case RepairOutcome::contended:
-      ++counters_.keys_given_up;
+      give_up(done);
       break;
     case RepairOutcome::incomplete:
     case RepairOutcome::no_majority:
@@ -273,10 +274,7 @@ void Repairer::finish(std::uint64_t id, RepairOutcome outcome, MonotonicTime now
 // A key waits with the hints of a replica that is away. Among the others it would fail again, and
 // make them pause each time.
 void Repairer::try_again(const Running& failed, MonotonicTime now) {
-  if (failed.tries + 1 >= tries_max) {
-    ++counters_.keys_given_up;
-    return;
-  }
+  if (failed.tries + 1 >= tries_max) return give_up(failed);
   NodeId awaited = failed.for_node;
   const ReplicaSet& replicas = failed.placement.replicas;
   for (std::size_t i = 0; i < replicas.count && environment_.reachable(awaited); ++i) {
@@ -288,6 +286,11 @@ void Repairer::try_again(const Running& failed, MonotonicTime now) {
   if (!remember(hints, failed.key, failed.tries + 1)) {
     ++hints_for(failed.for_node).dropped;  // it may still lack the record
   }
+}
+
+void Repairer::give_up(const Running& failed) {
+  ++counters_.keys_given_up;
+  unchecked_.insert(failed.placement.range);
 }
 
 void Repairer::check_invariants() const {

@@ -66,14 +66,18 @@ class Repairer {
   /// `node` may have missed the newest record of the key; this node itself: nobody knows who.
   /// False if there is no room to remember it.
   bool note_lagging(const KeyName& key, NodeId node, MonotonicTime now);
-  /// A key that most likely no replica lacks. False, and nothing is remembered, if it would be in
-  /// the way of those that one does.
-  bool check(const KeyName& key, MonotonicTime now);
+  /// A key that most likely no replica lacks. It stays unchecked if it would be in the way of those
+  /// that one does.
+  void check(const KeyName& key, MonotonicTime now);
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   void on_no_reply(NodeId from, const RequestId& id, MonotonicTime now);
   void on_settled(std::uint64_t repair, bool ok, MonotonicTime now);
   void tick(MonotonicTime now);
   MonotonicTime next_deadline() const noexcept { return next_; }
+
+  /// The ranges of the keys that were given up, or not taken by check(), since the last call: only
+  /// a comparison can say that their replicas are alike.
+  std::set<RangeToken> take_unchecked() { return std::exchange(unchecked_, {}); }
 
   std::size_t hints_waiting() const noexcept;
   /// So many keys could begin and have not that whoever finds more should keep them for now. Those
@@ -111,6 +115,7 @@ class Repairer {
   /// False if it was dropped.
   bool remember(Hints& hints, const KeyName& key, int tries);
   void try_again(const Running& failed, MonotonicTime now);
+  void give_up(const Running& failed);
   void begin(const LaggingKey& lagging, NodeId for_node, MonotonicTime now);
   void execute(std::uint64_t id, Running& running, const RepairStep& step, MonotonicTime now);
   /// False if it has to wait for one.
@@ -126,6 +131,7 @@ class Repairer {
   RepairEnvironment& environment_;
   std::map<NodeId, Hints> hints_;
   std::map<std::uint64_t, Running> running_;
+  std::set<RangeToken> unchecked_;
   RepairWindow window_;
   std::deque<std::pair<std::uint64_t, RepairStep>> without_place_;  // they go before new keys
   std::uint64_t next_id_ = 1;

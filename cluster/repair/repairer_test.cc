@@ -97,7 +97,11 @@ TEST_F(RepairerTest, WithoutRoomThereItIsDroppedForBoth) {
 
 TEST_F(RepairerTest, ChecksAreNoMissesAndMakeNoBacklog) {
   std::size_t taken = 0;
-  while (repairer_.check(KeyName::make("t", std::to_string(taken), 1), now_)) ++taken;
+  for (;; ++taken) {
+    repairer_.check(KeyName::make("t", std::to_string(taken), 1), now_);
+    if (!repairer_.take_unchecked().empty()) break;
+    ASSERT_LT(taken, 10'000u);
+  }
   EXPECT_GE(taken, OutsideWrites::batch_keys_max);
   EXPECT_FALSE(repairer_.has_backlog());
   EXPECT_EQ(repairer_.counters().hints + repairer_.counters().hints_dropped, 0u);
@@ -106,6 +110,15 @@ TEST_F(RepairerTest, ChecksAreNoMissesAndMakeNoBacklog) {
     answer();
   }
   EXPECT_EQ(begun(), taken);
+}
+
+TEST_F(RepairerTest, AKeyThatIsGivenUpIsLeftToAComparison) {
+  hint("a", 3);
+  for (int second = 0; second < 60 && repairer_.counters().keys_given_up == 0; ++second) {
+    EXPECT_TRUE(repairer_.take_unchecked().empty());
+    pass(1s);
+  }
+  EXPECT_EQ(repairer_.take_unchecked().size(), 1u);
 }
 
 class RepairerWithFullHints : public RepairerTest {

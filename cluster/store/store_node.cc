@@ -173,13 +173,16 @@ void StoreNode::accept_from_outside(const ReplicaRequest& request, Replica::Repl
   });
 }
 
-std::set<RangeToken> StoreNode::check_outside_writes() {
+void StoreNode::check_outside_writes() {
   const MonotonicTime now = executor_.now();
-  for (const KeyName& key : outside_.take_keys(now)) {
-    if (!repairer_.check(key, now)) outside_.leave_to_comparison(placement_of(key).range);
-  }
+  for (const KeyName& key : outside_.take_keys(now)) repairer_.check(key, now);
   arm();
-  return outside_.take_ranges();
+}
+
+std::set<RangeToken> StoreNode::take_unchecked() {
+  std::set<RangeToken> ranges = outside_.take_ranges();
+  ranges.merge(repairer_.take_unchecked());
+  return ranges;
 }
 
 void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {

@@ -87,8 +87,11 @@ class StoreNode final : private CoordinatorEnvironment,
   /// was overloaded, its disk failed, or the hints were full. Only a comparison finds those.
   std::uint64_t own_misses() const noexcept;
   /// To be called once a second or more often: checks keys that a coordinator without a replica
-  /// has written (outside_writes.h). Returns the ranges of those that are left to a comparison.
-  std::set<RangeToken> check_outside_writes();
+  /// has written (outside_writes.h).
+  void check_outside_writes();
+  /// The ranges that have to be compared for a key, since the last call: it was written from
+  /// outside and cannot be checked, or its repair was given up.
+  std::set<RangeToken> take_unchecked();
 
   /// Has the range's replicas promise a new ballot of this node, above all that it knows and above
   /// `round_above`. `done` gets it once all but the excepted one (0: all) have: none of them
