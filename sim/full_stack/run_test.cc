@@ -134,11 +134,17 @@ TEST(FullStack, EveryFaultFires) {
 
 TEST(FullStack, TheFaultsThatHaveAProfileToThemselvesFire) {
   const auto ailing = run_full_stack({.seed = 1, .profile = "ailing"});
-  const auto detours = run_full_stack({.seed = 1, .profile = "detours"});
-  ASSERT_TRUE(ailing && detours);
+  ASSERT_TRUE(ailing);
   EXPECT_GT(ailing->nemesis.unreadable_disks, 0u);
   EXPECT_GT(ailing->disks.read_io_errors, 0u);
-  EXPECT_GT(detours->nemesis.detours, 0u);
+  // Its faults are so far apart that a run may be over before the first.
+  int with_detours = 0;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const auto run = run_full_stack({.seed = seed, .profile = "detours"});
+    ASSERT_TRUE(run);
+    with_detours += run->nemesis.detours > 0 ? 1 : 0;
+  }
+  EXPECT_GT(with_detours, 5);
 }
 
 TEST(FullStack, ListingsMeetKeysThatReplicasDoNotAgreeOn) {
