@@ -110,7 +110,8 @@ const std::vector<Setting>& settings() {
        .help = "values that the node sends at most to repair other replicas",
        .value = byte_size(GREY_FIELD(repair_bytes_per_s), 64u << 10, 1ull << 40)},
       {.path = "repair.hint_bytes",
-       .help = "memory for the names of keys that a node has missed, for each; 0: none is noted",
+       .help = "memory for the names of keys that a node has missed, for each, and of those "
+               "written through a node without a replica; 0: none is noted",
        .value = byte_size(GREY_FIELD(hint_bytes_max), 0, 1u << 30)},
       {.path = "purge.tombstone_age",
        .help = "how old the traces of removed keys get before they are cleared away",
