@@ -19,7 +19,7 @@ enum class RepairOutcome : std::uint8_t {
   in_sync,      // all replicas had the same
   healed,       // all have the same now
   incomplete,   // a replica did not answer: to be tried again
-  contended,    // it changes too often to be caught: whoever writes it brings it along
+  contended,    // it changes too often to be caught: left to a comparison of its range
   no_majority,  // nothing can be said
 };
 

@@ -1,6 +1,7 @@
 #include "cluster/repair/outside_writes.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace grey::cluster {
 

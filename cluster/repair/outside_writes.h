@@ -4,14 +4,12 @@
 // A few keys are checked one by one. For the rest their range is compared, which costs the same
 // for any number of writes, but has a busy range counted on all of its replicas.
 //
-// The invariant: after each note(), its key is given for a check or its range for a comparison.
+// The invariant: a key that note() has taken is given for a check after that.
 //
 // Pure and single-threaded.
 #pragma once
 #include <algorithm>
 #include <cstddef>
-#include <set>
-#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -31,14 +29,13 @@ class OutsideWrites {
   /// `bytes_max`: memory that the names of the keys that wait may take.
   explicit OutsideWrites(std::size_t bytes_max) : keys_(std::min(bytes_max, useful_bytes_max)) {}
 
-  void note(RangeToken range, const KeyName& key, std::size_t value_bytes) {
-    if (value_bytes > value_bytes_max || !keys_.add(key, 0)) ranges_.insert(range);
+  /// False if the key will not be checked: then its range has to be compared.
+  [[nodiscard]] bool note(const KeyName& key, std::size_t value_bytes) {
+    return value_bytes <= value_bytes_max && keys_.add(key, 0);
   }
 
   /// The keys that are to be checked now, oldest first. To be called at least once a period.
   std::vector<KeyName> take_keys(MonotonicTime now);
-  /// The ranges that are to be compared, since the last call.
-  std::set<RangeToken> take_ranges() { return std::exchange(ranges_, {}); }
 
  private:
   // About a minute's batches: keys beyond them would wait longer than for a comparison.
@@ -47,7 +44,6 @@ class OutsideWrites {
   LaggingKeys keys_;
   std::size_t old_keys_ = 0;  // those that were waiting at the last batch already
   MonotonicTime next_batch_{};
-  std::set<RangeToken> ranges_;
 };
 
 }  // namespace grey::cluster

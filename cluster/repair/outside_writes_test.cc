@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include <map>
+#include <set>
 #include <string>
 
 #include "base/random.h"
@@ -12,7 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr RangeToken range = 7;
 constexpr std::size_t plenty_bytes = 1u << 20;
 
 KeyName key(std::size_t number) { return KeyName::make("t", std::to_string(number), number); }
@@ -20,9 +19,9 @@ KeyName key(std::size_t number) { return KeyName::make("t", std::to_string(numbe
 TEST(OutsideWrites, AKeyWaitsForAWholePeriodAndIsGivenOnce) {
   OutsideWrites writes(plenty_bytes);
   MonotonicTime now{1h};
-  for (int i = 0; i < 3; ++i) writes.note(range, key(1), 100);
+  for (int i = 0; i < 3; ++i) EXPECT_TRUE(writes.note(key(1), 100));
   EXPECT_TRUE(writes.take_keys(now).empty());
-  writes.note(range, key(2), 100);
+  EXPECT_TRUE(writes.note(key(2), 100));
   EXPECT_TRUE(writes.take_keys(now + OutsideWrites::period - 1ms).empty());
   for (const Token token : {1, 2}) {
     const auto batch = writes.take_keys(now += OutsideWrites::period);
@@ -30,44 +29,38 @@ TEST(OutsideWrites, AKeyWaitsForAWholePeriodAndIsGivenOnce) {
     EXPECT_EQ(batch[0].token, token);
   }
   EXPECT_TRUE(writes.take_keys(now + 1h).empty());
-  EXPECT_TRUE(writes.take_ranges().empty());
 }
 
 TEST(OutsideWrites, ABurstIsSpreadOverTime) {
   OutsideWrites writes(plenty_bytes);
   MonotonicTime now{1h};
-  for (std::size_t i = 0; i < 10 * OutsideWrites::batch_keys_max; ++i)
-    writes.note(range, key(i), 0);
+  for (std::size_t i = 0; i < 10 * OutsideWrites::batch_keys_max; ++i) {
+    EXPECT_TRUE(writes.note(key(i), 0));
+  }
   writes.take_keys(now);
   for (int i = 0; i < 10; ++i) {
     EXPECT_EQ(writes.take_keys(now += 1min).size(), OutsideWrites::batch_keys_max);
   }
-  EXPECT_TRUE(writes.take_ranges().empty());
 }
 
 TEST(OutsideWrites, ALargeValueIsLeftToTheComparison) {
   OutsideWrites writes(plenty_bytes);
-  writes.note(range, key(1), OutsideWrites::value_bytes_max);
-  writes.note(range + 1, key(2), OutsideWrites::value_bytes_max + 1);
-  EXPECT_EQ(writes.take_ranges(), std::set{range + 1});
-  EXPECT_TRUE(writes.take_ranges().empty());
+  EXPECT_TRUE(writes.note(key(1), OutsideWrites::value_bytes_max));
+  EXPECT_FALSE(writes.note(key(2), OutsideWrites::value_bytes_max + 1));
 }
 
-TEST(OutsideWrites, EachWriteIsFollowedByItsKeyOrItsRange) {
+TEST(OutsideWrites, EachKeyThatIsTakenIsGivenAfterwards) {
   Random random(1);
   for (const std::size_t bytes_max : {0, 300, 20'000, 1 << 20}) {
     OutsideWrites writes(bytes_max);
     MonotonicTime now{1h};
-    std::map<Token, RangeToken> open;
+    std::set<Token> open;
     const auto watch = [&] {
       for (const KeyName& given : writes.take_keys(now += 200ms)) open.erase(given.token);
-      const auto ranges = writes.take_ranges();
-      std::erase_if(open, [&](const auto& write) { return ranges.contains(write.second); });
     };
     for (int step = 0; step < 20'000; ++step) {
       const std::size_t number = random.between(0, 999);
-      writes.note(number % 500, key(number), 100);
-      open[number] = number % 500;
+      if (writes.note(key(number), 100)) open.insert(number);
       if (random.chance(0.02)) watch();
     }
     for (int i = 0; i < 100; ++i) watch();

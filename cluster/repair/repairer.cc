@@ -31,7 +31,7 @@ bool Repairer::note_lagging(const KeyName& key, NodeId node, MonotonicTime now) 
 void Repairer::check(const KeyName& key, MonotonicTime now) {
   Hints& own = hints_for(options_.self);
   if (own.keys.size() < ahead_of_check_keys_max && add(own, key, now)) return;
-  unchecked_.insert(environment_.placement_of(key).range);
+  leave_unchecked(environment_.placement_of(key).range);
 }
 
 bool Repairer::add(Hints& hints, const KeyName& key, MonotonicTime now) {
@@ -290,7 +290,7 @@ void Repairer::try_again(const Running& failed, MonotonicTime now) {
 
 void Repairer::give_up(const Running& failed) {
   ++counters_.keys_given_up;
-  unchecked_.insert(failed.placement.range);
+  leave_unchecked(failed.placement.range);
 }
 
 void Repairer::check_invariants() const {

@@ -69,14 +69,16 @@ class Repairer {
   /// A key that most likely no replica lacks. It stays unchecked if it would be in the way of those
   /// that one does.
   void check(const KeyName& key, MonotonicTime now);
+  /// A key of that range may be missed, and is not going to be checked.
+  void leave_unchecked(RangeToken range) { unchecked_.insert(range); }
   void on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply, MonotonicTime now);
   void on_no_reply(NodeId from, const RequestId& id, MonotonicTime now);
   void on_settled(std::uint64_t repair, bool ok, MonotonicTime now);
   void tick(MonotonicTime now);
   MonotonicTime next_deadline() const noexcept { return next_; }
 
-  /// The ranges of the keys that were given up, or not taken by check(), since the last call: only
-  /// a comparison can say that their replicas are alike.
+  /// The ranges of the keys that were given up or left unchecked since the last call: only a
+  /// comparison can say that their replicas are alike.
   std::set<RangeToken> take_unchecked() { return std::exchange(unchecked_, {}); }
 
   std::size_t hints_waiting() const noexcept;

@@ -27,6 +27,7 @@ class RepairerTest : public ::testing::Test, RepairEnvironment {
       if (to == alone_) {
         reply.record.kind = RecordKind::value;
         reply.record.ballot = {1, 2, 1, 1, 1};
+        reply.record.ballot.sequence += rewrites_;
       }
       if (to == away_) {
         repairer_.on_no_reply(to, id, now_);
@@ -44,6 +45,7 @@ class RepairerTest : public ::testing::Test, RepairEnvironment {
 
   NodeId away_ = 0;
   NodeId alone_ = 0;  // has a record that no majority has
+  int rewrites_ = 0;  // of that record
   std::set<std::uint64_t> settling_;
   MonotonicTime now_{1s};
   Repairer repairer_{{.self = 1, .bugs = {}}, *this};
@@ -118,6 +120,17 @@ TEST_F(RepairerTest, AKeyThatIsGivenUpIsLeftToAComparison) {
     EXPECT_TRUE(repairer_.take_unchecked().empty());
     pass(1s);
   }
+  EXPECT_EQ(repairer_.take_unchecked().size(), 1u);
+}
+
+// To settle it would take it from its writer.
+TEST_F(RepairerTest, AKeyThatChangesWithEveryLookIsLeftToAComparison) {
+  alone_ = 2;
+  hint("a", 3);
+  for (; rewrites_ < 20; ++rewrites_) answer();
+  EXPECT_EQ(begun(), 1u);
+  EXPECT_TRUE(settling_.empty());
+  EXPECT_EQ(repairer_.counters().keys_given_up, 1u);
   EXPECT_EQ(repairer_.take_unchecked().size(), 1u);
 }
 

@@ -168,7 +168,7 @@ void StoreNode::accept_from_outside(const ReplicaRequest& request, Replica::Repl
   replica_.handle(request, [this, range = request.range, key = request.key,
                             value_bytes = record_of(request)->value.size(),
                             reply = std::move(reply)](const ReplicaReply& answer) mutable {
-    if (answer.granted) outside_.note(range, key, value_bytes);
+    if (answer.granted && !outside_.note(key, value_bytes)) repairer_.leave_unchecked(range);
     reply(answer);
   });
 }
@@ -177,12 +177,6 @@ void StoreNode::check_outside_writes() {
   const MonotonicTime now = executor_.now();
   for (const KeyName& key : outside_.take_keys(now)) repairer_.check(key, now);
   arm();
-}
-
-std::set<RangeToken> StoreNode::take_unchecked() {
-  std::set<RangeToken> ranges = outside_.take_ranges();
-  ranges.merge(repairer_.take_unchecked());
-  return ranges;
 }
 
 void StoreNode::fetch(std::span<const ReplicaRequest> requests) const {

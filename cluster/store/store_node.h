@@ -91,7 +91,7 @@ class StoreNode final : private CoordinatorEnvironment,
   void check_outside_writes();
   /// The ranges that have to be compared for a key, since the last call: it was written from
   /// outside and cannot be checked, or its repair was given up.
-  std::set<RangeToken> take_unchecked();
+  std::set<RangeToken> take_unchecked() { return repairer_.take_unchecked(); }
 
   /// Has the range's replicas promise a new ballot of this node, above all that it knows and above
   /// `round_above`. `done` gets it once all but the excepted one (0: all) have: none of them
