@@ -411,6 +411,13 @@ class MissedWriteFromOutside : public WriteFromOutside,
   bool is_mended() {
     return sum_at(replicas_.nodes[GetParam()]) == sum_at(replicas_.nodes[(GetParam() + 1) % 3]);
   }
+  void expect_mended_only_by_comparing() {
+    w_.process(1).kill();
+    w_.world.run_for(30s);
+    ASSERT_FALSE(is_mended());
+    w_.world.run_for(SweepOptions().unchecked_delay);
+    EXPECT_TRUE(is_mended());
+  }
 
   ReplicaSet replicas_;
 };
@@ -439,11 +446,7 @@ TEST_P(MissedWriteFromOutside, IsFoundAlthoughItsChecksFailed) {
 
 TEST_P(MissedWriteFromOutside, OfALargeValueIsFoundByComparing) {
   write_through(1, large);
-  w_.process(1).kill();
-  w_.world.run_for(10s);
-  ASSERT_FALSE(is_mended());
-  w_.world.run_for(SweepOptions().unchecked_delay);
-  EXPECT_TRUE(is_mended());
+  expect_mended_only_by_comparing();
 }
 
 TEST_P(MissedWriteFromOutside, MoreThanAreRememberedAreFoundByComparing) {
@@ -458,11 +461,7 @@ TEST_P(MissedWriteFromOutside, MoreThanAreRememberedAreFoundByComparing) {
       ASSERT_TRUE(w_.run_until_ended());
     }
   }
-  w_.process(1).kill();
-  w_.world.run_for(30s);
-  ASSERT_FALSE(is_mended());
-  w_.world.run_for(SweepOptions().unchecked_delay);
-  EXPECT_TRUE(is_mended());
+  expect_mended_only_by_comparing();
 }
 
 // A comparison would have the busy ranges of all three replicas counted.
