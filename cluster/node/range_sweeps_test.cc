@@ -413,9 +413,10 @@ class MissedWriteFromOutside : public WriteFromOutside,
   }
   void expect_mended_only_by_comparing() {
     w_.process(1).kill();
-    w_.world.run_for(30s);
+    const Duration delay = SweepOptions().unchecked_delay;
+    w_.world.run_for(delay / 2);
     ASSERT_FALSE(is_mended());
-    w_.world.run_for(SweepOptions().unchecked_delay);
+    w_.world.run_for(delay / 2 + 10s);
     EXPECT_TRUE(is_mended());
   }
 

@@ -63,6 +63,7 @@ TEST(OutsideWrites, EachKeyThatIsTakenIsGivenAfterwards) {
       if (writes.note(key(number), 100)) open.insert(number);
       if (random.chance(0.02)) watch();
     }
+    EXPECT_EQ(open.empty(), bytes_max == 0) << bytes_max;
     for (int i = 0; i < 100; ++i) watch();
     EXPECT_TRUE(open.empty()) << bytes_max;
   }
