@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdlib>
 #include <functional>
 #include <limits>
 #include <memory>
@@ -146,7 +147,12 @@ Result<node_disk::OpenedDatabase> open_database(storage::DataDirectory& director
 }
 
 /// A disk that fails here has failed as at any other time: whoever supervises the node is to know.
-Status close_database(std::unique_ptr<storage::RocksDbEngine> engine, spdlog::logger& logger) {
+Status close_database(std::unique_ptr<storage::RocksDbEngine> engine, const Surroundings& around) {
+  spdlog::logger& logger = around.log.logger();
+  // A write cannot be called back, and need not be: the journal has all that was acknowledged.
+  const SignalThread signals(around.signals, [](int signal) {
+    if (signal != SIGUSR2) std::_Exit(EXIT_SUCCESS);
+  });
   Status closed = storage::RocksDbEngine::close_with_checkpoint(std::move(engine));
   if (closed) {
     logger.info("the database is closed");
@@ -168,8 +174,8 @@ struct Footing {
   std::uint64_t free_bytes_min;
 };
 
-/// Runs the node until its loops stop; the process knows why. Tells whether a signal asked for it.
-Result<bool> serve(const Surroundings& around, const Footing& on) {
+/// Runs the node until its loops stop; the process knows why. Tells how many signals asked for it.
+Result<int> serve(const Surroundings& around, const Footing& on) {
   transport::RunnableTransport& transport = on.loops.loop(0);
   const node_disk::LostMemory lost = node_disk::lost_memory_of(on.directory);
   std::vector<std::unique_ptr<storage::Engine>> ports;  // of the other loops
@@ -198,10 +204,10 @@ Result<bool> serve(const Surroundings& around, const Footing& on) {
                             [&](Error error) { on.process.fail_with(std::move(error)); });
   const auto admin = start_admin(admin_settings, on.loops, node, around.log, around.clock);
   if (!admin) return std::unexpected(admin.error());
-  std::atomic<bool> asked_to_end = false;
+  std::atomic<int> asked_to_end = 0;
   {
     const SignalThread signals(around.signals, [&](int signal) {
-      if (signal != SIGUSR2) asked_to_end = true;
+      if (signal != SIGUSR2) ++asked_to_end;
       transport.post_from_any_thread(
           [&process = on.process, signal] { process.on_signal(signal); });
     });
@@ -251,12 +257,15 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
   };
   auto database = open_database(*directory, options, transport, suspicion, logger);
   if (!database) return refuse(database.error());
-  const Result<bool> asked_to_end = serve(around, {*ring, *listen, *directory, *loops, process,
-                                                   *database->engine, options.free_bytes_min});
+  const Result<int> asked_to_end = serve(around, {*ring, *listen, *directory, *loops, process,
+                                                  *database->engine, options.free_bytes_min});
   if (!asked_to_end) return refuse(asked_to_end.error());
-  if (process.has_drained()) return close_database(std::move(database->engine), logger);
+  // A second signal may have come when the loops had stopped.
+  if (process.has_drained() && *asked_to_end == 1) {
+    return close_database(std::move(database->engine), around);
+  }
   Status ended = process.result();
-  if (!ended && ended.error().code == ErrorCode::storage_corrupt && !*asked_to_end) {
+  if (!ended && ended.error().code == ErrorCode::storage_corrupt && *asked_to_end == 0) {
     suspicion.reason = ended.error().message();
   }
   return ended;

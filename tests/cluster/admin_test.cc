@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <signal.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -164,6 +165,37 @@ TEST(Admin, ANodeThatCannotWriteItsLastTablesEndsAsFailedAndLosesNothing) {
   EXPECT_THAT(scene.cluster.log_tail(1, 1), HasSubstr("the next start replays the journal"));
 
   std::filesystem::rename(scene.directory / "away", node.data_dir);
+  ASSERT_TRUE(succeeded(scene.cluster.kill(2)));  // nobody else has the value
+  ASSERT_TRUE(succeeded(scene.cluster.start(1)));
+  ASSERT_TRUE(succeeded(scene.cluster.start(3)));
+  EXPECT_TRUE(eventually([&] { return client.get("key", error).value == "value"; }, patience));
+}
+
+TEST(Admin, ASecondSignalEndsANodeWhoseLastTablesHangAndLosesNothing) {
+  Scene scene;
+  ASSERT_NO_FATAL_FAILURE(scene.start_all());
+  ASSERT_TRUE(succeeded(scene.cluster.terminate(3)));  // so node 1 is in every majority
+  SyncClient client(scene.client_options());
+  boost::system::error_code error;
+  client.put("key", "value", error);
+  ASSERT_FALSE(error) << error.message();
+
+  // Whatever number the next table gets, its name is a pipe that nobody reads.
+  const dev::DevCluster::Node& node = scene.cluster.nodes()[0];
+  std::vector<std::string> pipes;
+  for (int number = 1; number < 200; ++number) {
+    const std::string digits = std::to_string(1'000'000 + number).substr(1);
+    const std::string path = node.data_dir + "/engine/" + digits + ".sst";
+    if (::mkfifo(path.c_str(), 0600) == 0) pipes.push_back(path);
+  }
+  ASSERT_EQ(::kill(node.pid, SIGTERM), 0);
+  ASSERT_TRUE(eventually([&] { return log_of(scene, 1).contains("drained"); }, patience));
+  ASSERT_EQ(::kill(node.pid, SIGTERM), 0);
+  ASSERT_TRUE(eventually([&] { return !scene.cluster.reap().empty(); }, patience));
+  EXPECT_THAT(node.last_end, HasSubstr("status 0"));
+  EXPECT_THAT(log_of(scene, 1), Not(HasSubstr("the database is closed")));
+
+  for (const std::string& pipe : pipes) std::filesystem::remove(pipe);
   ASSERT_TRUE(succeeded(scene.cluster.kill(2)));  // nobody else has the value
   ASSERT_TRUE(succeeded(scene.cluster.start(1)));
   ASSERT_TRUE(succeeded(scene.cluster.start(3)));
