@@ -21,8 +21,8 @@ import threading
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import (BENCH_RAN, background_load, cluster, command_line, spread,  # noqa: E402
-                         take_turns)
+from dev_cluster import (BENCH_RAN, background_load, cluster, command_line,  # noqa: E402
+                         processor_s, spread, take_turns)
 from network_hosts import Host, join  # noqa: E402
 
 Load = collections.namedtuple("Load", "keys puts_per_s")
@@ -31,11 +31,6 @@ LOADS = [Load(2_000_000, 3000)]
 WARM_UP_S = 70
 MEASURED_S = 240
 FILL_PATIENCE_S = 900
-
-
-def processor_s(pid):
-    fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def observe(greyctl, load, reaches_all, both_filled):

@@ -3,6 +3,8 @@ import argparse
 import collections
 import contextlib
 import json
+import os
+import pathlib
 import statistics
 import subprocess
 import sys
@@ -57,6 +59,12 @@ def cells(turns):
     rates, errors = zip(*turns)
     failed = ", ".join(f"{count:,} {name}" for name, count in total(errors).most_common())
     return f"{statistics.median(rates):.1f} ({min(rates):.1f} to {max(rates):.1f}) | {failed or 0}"
+
+
+def processor_s(pid):
+    """That a process has taken so far, in the kernel too."""
+    fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 @contextlib.contextmanager

@@ -1,7 +1,9 @@
 #include "cluster/node/range_sweeps.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
+#include <ranges>
 #include <utility>
 
 #include "base/check.h"
@@ -64,8 +66,9 @@ void RangeSweeps::set_due(std::size_t pair, MonotonicTime at) {
 }
 
 void RangeSweeps::on_peer_up(NodeId peer) {
-  on_peer_down(peer);  // whatever was thought of it
-  catching_up_[peer].since = executor_.now();
+  awaited_.erase(peer);
+  catching_up_[peer] = {.since = executor_.now()};
+  forget_sync_with(peer);  // whatever was thought of it
   compare_all_with(peer, true);
 }
 
@@ -101,9 +104,8 @@ void RangeSweeps::compare_all_with(NodeId peer, bool only_own) {
 
 void RangeSweeps::on_unchecked(const std::set<RangeToken>& ranges) {
   const MonotonicTime now = executor_.now();
-  for (const RangeToken range : ranges) {
-    unchecked_.try_emplace(range, now + options_.unchecked_delay).first->second.has_keys = true;
-  }
+  for (const RangeToken range : ranges) note_unchecked(range, now + options_.unchecked_delay);
+  note_ranges_of_those_away();
   std::erase_if(unchecked_, [now](const auto& range) {
     return range.second.due <= now && !range.second.has_keys;
   });
@@ -111,6 +113,26 @@ void RangeSweeps::on_unchecked(const std::set<RangeToken>& ranges) {
     if (unchecked.due > now || !compare_range(range)) continue;
     unchecked = {now + options_.unchecked_interval};
   }
+}
+
+void RangeSweeps::note_unchecked(RangeToken range, MonotonicTime due) {
+  unchecked_.try_emplace(range, due).first->second.has_keys = true;
+}
+
+void RangeSweeps::note_ranges_of_those_away() {
+  const MonotonicTime now = executor_.now();
+  const auto is_over = [now](const auto& awaited) { return awaited.second <= now; };
+  for (const auto& [peer, until] : awaited_ | std::views::filter(is_over)) {
+    say_("repair: node " + std::to_string(peer) + " stays away; comparing its ranges without it");
+    for (const Pair& pair : pairs_) {
+      if (pair.state.peer != peer) continue;
+      // By its token, so that the replicas that have lost the peer together count a range once.
+      const double share = std::ldexp(static_cast<double>(pair.state.range), -64);
+      note_unchecked(pair.state.range,
+                     now + std::chrono::duration_cast<Duration>(share * options_.away_spread));
+    }
+  }
+  std::erase_if(awaited_, is_over);
 }
 
 bool RangeSweeps::compare_range(RangeToken range) {
@@ -129,6 +151,7 @@ bool RangeSweeps::compare_range(RangeToken range) {
 }
 
 void RangeSweeps::on_peer_down(NodeId peer) {
+  awaited_[peer] = executor_.now() + options_.away_time;
   catching_up_[peer] = {};
   forget_sync_with(peer);
 }

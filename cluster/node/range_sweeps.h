@@ -5,7 +5,8 @@
 //
 // Of two replicas the first in ring order compares. What only the other one has a record of, it
 // tells back (missed_keys.h). A node that knows of writes that were missed compares, whichever of
-// the two it is; so does one with a key that it could not check (StoreNode::take_unchecked).
+// the two it is; so does one with a key that it could not check (StoreNode::take_unchecked), and
+// one whose peer stays away: only that peer knows who has missed what it sent.
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -47,6 +48,11 @@ struct SweepOptions {
   Duration unchecked_delay = std::chrono::minutes(1);
   /// Between comparisons while more of them come: all replicas of a busy range count it for each.
   Duration unchecked_interval = std::chrono::minutes(4);
+  /// From the loss of a peer until its ranges are compared without it. Longer than a restart takes:
+  /// the others would count their busy ranges while each write needs both.
+  Duration away_time = std::chrono::minutes(5);
+  /// From the first of those ranges to the last. All at once would leave none of them busy.
+  Duration away_spread = std::chrono::minutes(5);
   std::size_t at_once_max = 4;
 };
 
@@ -84,7 +90,8 @@ class RangeSweeps {
 
   /// The peer can be reached (again): its ranges are next, first those that were written lately.
   void on_peer_up(NodeId peer);
-  /// Nobody knows from here on what it holds.
+  /// Nobody knows from here on what it holds. Unless it is back within `away_time`, its ranges
+  /// count as unchecked.
   void on_peer_down(NodeId peer);
   /// Every now and then, of a peer that is up: whether it or this node may have missed a write
   /// since the last call, which no hint remembers.
@@ -140,6 +147,8 @@ class RangeSweeps {
   };
 
   void compare_all_with(NodeId peer, bool only_own);
+  void note_unchecked(RangeToken range, MonotonicTime due);
+  void note_ranges_of_those_away();
   /// False if a comparison of it is under way, which may have begun too early.
   bool compare_range(RangeToken range);
   void forget_sync_with(NodeId peer);
@@ -166,7 +175,8 @@ class RangeSweeps {
   std::vector<Pair> pairs_;                                // by range
   std::set<std::pair<MonotonicTime, std::size_t>> order_;  // of those not under way, by due time
   std::map<NodeId, Catching> catching_up_;
-  std::map<NodeId, Missed> missed_;  // not compared since
+  std::map<NodeId, Missed> missed_;          // not compared since
+  std::map<NodeId, MonotonicTime> awaited_;  // peers that are away, and until when
   std::map<RangeToken, Unchecked> unchecked_;
   std::size_t own_pairs_ = 0;
   std::size_t running_ = 0;

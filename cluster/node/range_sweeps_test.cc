@@ -549,6 +549,77 @@ TEST_F(RangeSweepsTest, TwoReplicasGetAlikeWithoutTheThird) {
   EXPECT_TRUE(w_.world.run_until([&] { return all_in_sync() && all_equal(); }, 10s));
 }
 
+/// Node 1 writes what node 3 does not get. Only node 1 knows of that.
+class NodeThatStaysAway : public RangeSweepsTest {
+ protected:
+  void write_past_node_3(Duration after_the_cut) {
+    w_.world.run_for(10s);
+    w_.world.partition({1}, {3});
+    w_.world.run_for(after_the_cut);
+    write(1, 50, "missed ", 300);
+    w_.process(1).kill();
+    ASSERT_NE(sums_of(2), sums_of(3));
+  }
+  std::uint64_t compared_by_the_others() {
+    return w_.process(2).node().sweeps().counters().ranges_compared +
+           w_.process(3).node().sweeps().counters().ranges_compared;
+  }
+
+  const Duration away_time_ = SweepOptions().away_time;
+  const Duration spread_ = SweepOptions().away_spread;
+  const Duration all_time_ = away_time_ + spread_ + 20s;
+};
+
+TEST_F(NodeThatStaysAway, HasTheOthersCompareWhatTheyGotFromIt) {
+  write_past_node_3(3s);
+  w_.world.run_for(all_time_);
+  EXPECT_EQ(sums_of(2), sums_of(3));
+}
+
+// Node 3 has had its comparison by then. Node 2 cannot leave the half of the ranges to it.
+TEST_F(NodeThatStaysAway, AlsoIfOneOfThemHasLostItLongBefore) {
+  write_past_node_3(all_time_);
+  w_.world.run_for(all_time_);
+  EXPECT_EQ(sums_of(2), sums_of(3));
+}
+
+TEST_F(NodeThatStaysAway, BringsNoMoreComparisonsOnceTheyAreAlike) {
+  write_past_node_3(3s);
+  w_.world.run_for(all_time_);
+  const std::uint64_t compared = compared_by_the_others();
+  w_.world.run_for(3 * away_time_);
+  EXPECT_EQ(compared_by_the_others(), compared);
+}
+
+TEST_F(NodeThatStaysAway, HasItsRangesComparedAFewAtATime) {
+  w_.world.run_for(10s);
+  const std::uint64_t before = compared_by_the_others();
+  const std::uint64_t all = 2 * w_.process(2).node().store().ring().range_count();
+  w_.process(1).kill();
+  w_.world.run_for(away_time_ + spread_ / 2);
+  EXPECT_GT(compared_by_the_others() - before, all / 4);
+  EXPECT_LT(compared_by_the_others() - before, 3 * all / 4);
+  w_.world.run_for(spread_);
+  EXPECT_EQ(compared_by_the_others() - before, all);
+}
+
+// Counting busy ranges is no work for the two that every write needs.
+TEST_F(NodeThatStaysAway, ForARestartOnlyBringsNoneButThoseWithIt) {
+  w_.world.run_for(10s);
+  const std::uint64_t before = compared_by_the_others();
+  w_.process(1).kill();
+  w_.world.run_for(away_time_ - 10s);
+  EXPECT_EQ(compared_by_the_others(), before);
+  w_.process(1).boot();
+  w_.world.run_for(all_time_);
+  std::uint64_t pairs_with_it = 0;
+  for (const NodeId id : {2, 3}) {
+    pairs_with_it +=
+        std::ranges::count(w_.process(id).node().sweeps().ranges(), 1u, &RangeSync::peer);
+  }
+  EXPECT_EQ(compared_by_the_others() - before, pairs_with_it);
+}
+
 TEST_F(RangeSweepsTest, EqualNodesSayLittle) {
   write(1, 50, "key ", 200);
   w_.world.run_for(5s);
