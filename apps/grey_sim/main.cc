@@ -33,8 +33,8 @@ constexpr const char* footer = R"(Examples:
 Profiles: calm, hostile, contention and wide (five to nine nodes); of the messages also expiry,
 repair, purge, memory, home, busy, cramped, swamped, forgetful and leaves; of the full stack also
 listing, shards, homes, congested (overload, slow links), crowded (the same with faults), single
-(one node), ailing (disks), detours (clients reach one node only), sparse (every fault, but
-seldom), and failover- with kill, vanish, freeze, drain, cut or isolate.
+(one node), ailing (disks), detours (clients reach one node only), absence (a node stays away),
+sparse (every fault, but seldom), and failover- with kill, vanish, freeze, drain, cut or isolate.
 A run is replayed exactly by its stack, seed and profile: same events, same hash. The history of a run
 that violates something is left in the working directory; grey-lincheck draws it.
 --without leaves out some of: crash, sync-crash, pause, partition, disk, stall, loss, duplicate,

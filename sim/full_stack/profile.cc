@@ -85,6 +85,21 @@ void detours(FullProfile& p, Random& random) {
   if (random.chance(0.5)) p.node_hint_bytes = random.between(0, 400);
 }
 
+// Faults after which mostly one node alone knows who has missed a write. No lost disk: to bring
+// that back takes all others.
+void absence(FullProfile& p, Random& random) {
+  p.fault_interval_max = random.between(Duration(seconds(5)), Duration(seconds(30)));
+  p.fault_duration_max = seconds(30);
+  p.one_way_weight = random.unit();
+  p.clog_weight = random.unit();
+  p.detour_weight = 1;
+  p.workload.nodes = random.between(3, 5);
+  p.workload.keys = random.between(20, 100);
+  p.workload.think_max = random.between(Duration(milliseconds(100)), Duration(seconds(1)));
+  p.shards_max = random.chance(0.3) ? 3 : 1;
+  p.one_stays_away = true;
+}
+
 // Every kind of fault, but so seldom, and on so many keys, that the next fault or write does not
 // mend what the last one has left.
 void seldom_faults(FullProfile& p, Random& random) {
@@ -159,6 +174,10 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
   }
   if (kind == "detours") {
     detours(p, random);
+    return p;
+  }
+  if (kind == "absence") {
+    absence(p, random);
     return p;
   }
   if (kind == "sparse") {

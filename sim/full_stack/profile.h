@@ -48,6 +48,9 @@ struct FullProfile {
   double disk_damage_weight = 0;      // what it has stored is lost, old or damaged (DiskFaults)
   double crash_loop_weight = 0;       // killed soon after its start, a few times over
 
+  /// When the faults are over one node goes, until the others are alike without it.
+  bool one_stays_away = false;
+
   /// One node goes for ten seconds, and no operation may fail.
   enum class SingleFault {
     none,
@@ -68,6 +71,7 @@ struct FullProfile {
   /// "homes": everything, and nodes disagree about who is to be home;
   /// "ailing": disks are slow or unreadable for a while, and nobody restarts;
   /// "detours": clients write through nodes that have no replica of their keys;
+  /// "absence": nodes are cut from each other, and then one goes with what it knows of that;
   /// "sparse": everything, but seldom, and many keys;
   /// "crowded": everything, and programs ask more at once than links carry or nodes admit;
   /// "congested": the same without faults;

@@ -63,6 +63,7 @@ class Run {
     nemesis_.stop_and_heal();
     clocks_move_ = false;
     quieten_network();
+    if (profile_.one_stays_away) check_repair_without_one();
     settle();
     check_repair();  // before all is read, which repairs, too
     check_nodes();
@@ -325,6 +326,19 @@ class Run {
     }
   }
 
+  // It goes before it can use its hints.
+  void check_repair_without_one() {
+    NodeProcess& away = *nodes_[random_.below(nodes_.size())];
+    away.kill(random_.chance(0.5) ? transport::sim::PeersSee::reset
+                                  : transport::sim::PeersSee::silence);
+    const cluster::SweepOptions sweeps;
+    std::string undone;
+    run_until([&] { return (undone = undone_without(away.id(), nodes_, ring_)).empty(); },
+              sweeps.away_time + sweeps.away_spread + minutes(2));
+    violated(undone);
+    if (!away.running()) away.boot();
+  }
+
   void check_repair() {
     const bool purges = profile_.workload.tombstone_age > Duration(0);
     std::string undone;
@@ -440,8 +454,8 @@ Result<FullRunReport> run_full_stack(const FullRunOptions& options) {
         ErrorCode::usage,
         "unknown profile '" + options.profile +
             "'; of the full stack there are calm, hostile, contention, "
-            "wide, listing, shards, single, homes, ailing, detours, sparse, crowded, congested, "
-            "and failover- with kill, vanish, freeze, drain, cut or isolate");
+            "wide, listing, shards, single, homes, ailing, detours, absence, sparse, "
+            "crowded, congested, and failover- with kill, vanish, freeze, drain, cut or isolate");
   }
   return Run(options, *std::move(profile), random).run();
 }

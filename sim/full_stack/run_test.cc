@@ -53,6 +53,7 @@ std::vector<Block> blocks() {
   out.push_back({"congested", 0, 30});
   out.push_back({"ailing", 0, 60});
   out.push_back({"detours", 0, 30});
+  out.push_back({"absence", 0, 30});
   out.push_back({"sparse", 0, 60});
   out.push_back({"calm", 0, 60});
   for (const char* fault : {"kill", "vanish", "freeze", "drain", "cut", "isolate"}) {

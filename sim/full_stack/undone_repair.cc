@@ -28,6 +28,24 @@ std::string undone_at(const NodeProcess& node, const DiskAudit& audit, const clu
   return purges && has_tombstones ? "keeps tombstones" : "";
 }
 
+/// The first one between replicas that have an audit; empty if there is none.
+std::string difference(const std::map<NodeId, DiskAudit>& audits, const cluster::Ring& ring) {
+  for (cluster::RangeId range = 0; range < ring.range_count(); ++range) {
+    std::vector<NodeId> replicas;
+    for (const NodeId replica : ring.replicas_of(range)) {
+      if (audits.contains(replica)) replicas.push_back(replica);
+    }
+    for (const cluster::Span& span : spans_of(ring.arc_of(range))) {
+      for (const NodeId other : replicas) {
+        if (audits.at(other).count(span) == audits.at(replicas.front()).count(span)) continue;
+        return "nodes " + std::to_string(replicas.front()) + " and " + std::to_string(other) +
+               " differ in range " + std::to_string(ring.end_of(range));
+      }
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string undone_by_repair(const std::vector<std::unique_ptr<NodeProcess>>& nodes,
@@ -38,17 +56,18 @@ std::string undone_by_repair(const std::vector<std::unique_ptr<NodeProcess>>& no
     const std::string undone = undone_at(*node, audit, ring, purges);
     if (!undone.empty()) return "node " + std::to_string(node->id()) + " " + undone;
   }
-  for (cluster::RangeId range = 0; range < ring.range_count(); ++range) {
-    const auto replicas = ring.replicas_of(range);
-    for (const cluster::Span& span : spans_of(ring.arc_of(range))) {
-      for (const NodeId other : replicas) {
-        if (audits.at(other).count(span) == audits.at(replicas.front()).count(span)) continue;
-        return "nodes " + std::to_string(replicas.front()) + " and " + std::to_string(other) +
-               " are said to be in sync and differ in range " + std::to_string(ring.end_of(range));
-      }
-    }
+  const std::string found = difference(audits, ring);
+  return found.empty() ? "" : found + " and are said to be in sync";
+}
+
+std::string undone_without(NodeId away, const std::vector<std::unique_ptr<NodeProcess>>& nodes,
+                           const cluster::Ring& ring) {
+  std::map<NodeId, DiskAudit> audits;
+  for (const auto& node : nodes) {
+    if (node->id() != away) audits.try_emplace(node->id(), node->disk());
   }
-  return {};
+  const std::string found = difference(audits, ring);
+  return found.empty() ? "" : found + " while node " + std::to_string(away) + " is away";
 }
 
 }  // namespace grey::sim::full_stack

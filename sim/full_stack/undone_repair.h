@@ -20,4 +20,9 @@ std::string undone_by_repair(
     const std::vector<std::unique_ptr<cluster::testing::NodeProcess>>& nodes,
     const cluster::Ring& ring, bool purges);
 
+/// The same while one node does not come back: the others' disks hold the same values.
+std::string undone_without(NodeId away,
+                           const std::vector<std::unique_ptr<cluster::testing::NodeProcess>>& nodes,
+                           const cluster::Ring& ring);
+
 }  // namespace grey::sim::full_stack
