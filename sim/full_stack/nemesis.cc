@@ -201,7 +201,10 @@ void Nemesis::divert_clients(NodeProcess& node) {
   for (std::uint32_t client = 0; client < profile_.workload.clients; ++client) {
     separate(client_host(client), others, duration);
   }
-  separate(node.id(), {others[random_.below(others.size())]}, duration);
+  const HostId unreached = others[random_.below(others.size())];
+  separate(node.id(), {unreached}, duration);
+  // No write gets there to be refused, so it learns of no miss; and the others' checks fail.
+  if (profile_.detours_fail_reads) fail_reads_for(*nodes_[unreached - 1], duration);
   if (random_.chance(0.5)) return;
   later(random_.between(Duration(1), duration), [this, &node] {
     if (active_ && node.running()) kill(node);
@@ -242,11 +245,13 @@ void Nemesis::slow_disk(NodeProcess& node) {
   });
 }
 
-void Nemesis::fail_reads(NodeProcess& node) {
+void Nemesis::fail_reads(NodeProcess& node) { fail_reads_for(node, some_time()); }
+
+void Nemesis::fail_reads_for(NodeProcess& node, Duration duration) {
   ++counters_.unreadable_disks;
   storage::MemoryDiskOptions& disk = node.disk().options();
   disk.read_io_error_chance = 1;
-  later(some_time(),
+  later(duration,
         [this, &disk] { disk.read_io_error_chance = active_ ? profile_.disk_error_chance : 0; });
 }
 

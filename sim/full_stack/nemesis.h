@@ -73,6 +73,7 @@ class Nemesis {
   void kill_again_and_again(NodeProcess& node);
 
   void freeze(NodeProcess& node, Duration duration);
+  void fail_reads_for(NodeProcess& node, Duration duration);
   void cut_off(NodeProcess& node, double client_chance, Duration duration);
   void separate(HostId host, const std::vector<HostId>& others, Duration duration);
   void boot_later(NodeProcess& node, Duration delay);

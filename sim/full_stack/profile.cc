@@ -83,6 +83,7 @@ void detours(FullProfile& p, Random& random) {
   p.shards_max = random.chance(0.3) ? 3 : 1;
   // Room for a name or two at most: the other writes are left to comparisons.
   if (random.chance(0.5)) p.node_hint_bytes = random.between(0, 400);
+  p.detours_fail_reads = random.chance(0.5);
 }
 
 // Faults after which mostly one node alone knows who has missed a write. No lost disk: to bring

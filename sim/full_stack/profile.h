@@ -48,6 +48,8 @@ struct FullProfile {
   double disk_damage_weight = 0;      // what it has stored is lost, old or damaged (DiskFaults)
   double crash_loop_weight = 0;       // killed soon after its start, a few times over
 
+  /// During a detour the node that is not reached cannot read its disk either.
+  bool detours_fail_reads = false;
   /// When the faults are over one node goes, until the others are alike without it.
   bool one_stays_away = false;
 

@@ -77,6 +77,17 @@ TEST(FullStack, TheSeedThatOnceLostAChosenWrite) {
   EXPECT_EQ(run->violation, "");
 }
 
+// One seed in seventy is such, too few for the block of that profile. The steps are written out in
+// MissedWriteFromOutside.IsFoundAlthoughItsChecksFailed.
+TEST(FullStack, SeedsThatNeedTheComparisonOfAKeyGivenUp) {
+  for (const std::uint64_t seed : {104u, 171u, 205u}) {
+    const auto run = run_full_stack({.seed = seed, .profile = "detours"});
+    ASSERT_TRUE(run.has_value());
+    EXPECT_GT(run->nemesis.unreadable_disks, 0u) << "seed " << seed << " is another run now";
+    EXPECT_EQ(run->violation, "") << "seed " << seed;
+  }
+}
+
 TEST(FullStack, TheSameSeedIsTheSameRun) {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     const FullRunOptions options{.seed = seed, .profile = "hostile"};
