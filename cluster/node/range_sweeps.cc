@@ -66,7 +66,9 @@ void RangeSweeps::set_due(std::size_t pair, MonotonicTime at) {
 }
 
 void RangeSweeps::on_peer_up(NodeId peer) {
-  awaited_.erase(peer);
+  if (const auto awaited = awaited_.find(peer); awaited != awaited_.end()) {
+    awaited->second.back_since = executor_.now();
+  }
   catching_up_[peer] = {.since = executor_.now()};
   forget_sync_with(peer);  // whatever was thought of it
   compare_all_with(peer, true);
@@ -121,8 +123,10 @@ void RangeSweeps::note_unchecked(RangeToken range, MonotonicTime due) {
 
 void RangeSweeps::note_ranges_of_those_away() {
   const MonotonicTime now = executor_.now();
-  const auto is_over = [now](const auto& awaited) { return awaited.second <= now; };
-  for (const auto& [peer, until] : awaited_ | std::views::filter(is_over)) {
+  const auto is_over = [now](const auto& awaited) {
+    return !awaited.second.back_since && awaited.second.until <= now;
+  };
+  for (const auto& [peer, awaited] : awaited_ | std::views::filter(is_over)) {
     say_("repair: node " + std::to_string(peer) + " stays away; comparing its ranges without it");
     for (const Pair& pair : pairs_) {
       if (pair.state.peer != peer) continue;
@@ -151,7 +155,11 @@ bool RangeSweeps::compare_range(RangeToken range) {
 }
 
 void RangeSweeps::on_peer_down(NodeId peer) {
-  awaited_[peer] = executor_.now() + options_.away_time;
+  const MonotonicTime now = executor_.now();
+  const auto [awaited, is_new] = awaited_.try_emplace(peer);
+  const auto back_since = std::exchange(awaited->second.back_since, std::nullopt);
+  const bool has_stayed = back_since && now - *back_since >= options_.away_time;
+  if (is_new || has_stayed) awaited->second.until = now + options_.away_time;
   catching_up_[peer] = {};
   forget_sync_with(peer);
 }

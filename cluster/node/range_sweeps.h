@@ -90,8 +90,9 @@ class RangeSweeps {
 
   /// The peer can be reached (again): its ranges are next, first those that were written lately.
   void on_peer_up(NodeId peer);
-  /// Nobody knows from here on what it holds. Unless it is back within `away_time`, its ranges
-  /// count as unchecked.
+  /// Nobody knows from here on what it holds. If it is away after `away_time`, its ranges count as
+  /// unchecked. That time begins anew only if it has been up for as long in between: a node in a
+  /// crash loop may never last until it is compared with.
   void on_peer_down(NodeId peer);
   /// Every now and then, of a peer that is up: whether it or this node may have missed a write
   /// since the last call, which no hint remembers.
@@ -140,6 +141,11 @@ class RangeSweeps {
   struct Missed {
     MonotonicTime first, last;
   };
+  /// Of a peer that was lost, until its ranges are compared without it.
+  struct Awaited {
+    MonotonicTime until;
+    std::optional<MonotonicTime> back_since{};
+  };
   /// Of a range that has unchecked keys, or had until lately.
   struct Unchecked {
     MonotonicTime due;
@@ -175,8 +181,8 @@ class RangeSweeps {
   std::vector<Pair> pairs_;                                // by range
   std::set<std::pair<MonotonicTime, std::size_t>> order_;  // of those not under way, by due time
   std::map<NodeId, Catching> catching_up_;
-  std::map<NodeId, Missed> missed_;          // not compared since
-  std::map<NodeId, MonotonicTime> awaited_;  // peers that are away, and until when
+  std::map<NodeId, Missed> missed_;  // not compared since
+  std::map<NodeId, Awaited> awaited_;
   std::map<RangeToken, Unchecked> unchecked_;
   std::size_t own_pairs_ = 0;
   std::size_t running_ = 0;

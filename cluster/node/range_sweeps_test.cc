@@ -377,6 +377,19 @@ class NodeThatStaysAway : public RangeSweepsTest {
     return w_.process(2).node().sweeps().counters().ranges_compared +
            w_.process(3).node().sweeps().counters().ranges_compared;
   }
+  std::uint64_t their_pairs_with_node_1() {
+    std::uint64_t pairs = 0;
+    for (const NodeId id : {2, 3}) {
+      pairs += std::ranges::count(w_.process(id).node().sweeps().ranges(), 1u, &RangeSync::peer);
+    }
+    return pairs;
+  }
+  void restart_node_1(Duration down, Duration up) {
+    w_.process(1).kill();
+    w_.world.run_for(down);
+    w_.process(1).boot();
+    w_.world.run_for(up);
+  }
 
   const Duration away_time_ = SweepOptions().away_time;
   const Duration spread_ = SweepOptions().away_spread;
@@ -425,12 +438,29 @@ TEST_F(NodeThatStaysAway, ForARestartOnlyBringsNoneButThoseWithIt) {
   EXPECT_EQ(compared_by_the_others(), before);
   w_.process(1).boot();
   w_.world.run_for(all_time_);
-  std::uint64_t pairs_with_it = 0;
-  for (const NodeId id : {2, 3}) {
-    pairs_with_it +=
-        std::ranges::count(w_.process(id).node().sweeps().ranges(), 1u, &RangeSync::peer);
+  EXPECT_EQ(compared_by_the_others() - before, their_pairs_with_node_1());
+}
+
+TEST_F(NodeThatStaysAway, IsWaitedForAnewOnceItHasStayed) {
+  w_.world.run_for(10s);
+  const std::uint64_t before = compared_by_the_others();
+  restart_node_1(away_time_ - 10s, away_time_ + 10s);
+  restart_node_1(away_time_ - 10s, all_time_);
+  EXPECT_EQ(compared_by_the_others() - before, 2 * their_pairs_with_node_1());
+}
+
+// It is started again and again, and each time ends before anybody has compared with it.
+TEST_F(NodeThatStaysAway, AlsoIfItKeepsComingBackForAMoment) {
+  write_past_node_3(3s);
+  w_.world.heal();
+  for (const MonotonicTime end = w_.world.now() + all_time_; w_.world.now() < end;) {
+    w_.world.run_for(1min);
+    w_.process(1).boot();
+    ASSERT_TRUE(w_.world.run_until([&] { return w_.joined(); }, 10s));
+    w_.world.run_for(250ms);
+    w_.process(1).kill();
   }
-  EXPECT_EQ(compared_by_the_others() - before, pairs_with_it);
+  EXPECT_EQ(sums_of(2), sums_of(3));
 }
 
 TEST_F(RangeSweepsTest, EqualNodesSayLittle) {
