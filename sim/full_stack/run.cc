@@ -17,6 +17,7 @@
 
 namespace grey::sim::full_stack {
 
+using std::chrono::hours;
 using std::chrono::milliseconds;
 using std::chrono::minutes;
 using std::chrono::seconds;
@@ -326,15 +327,25 @@ class Run {
     }
   }
 
-  // It goes before it can use its hints.
+  // It goes before it can use its hints. It may be started again and again, to end before it has
+  // compared anything.
   void check_repair_without_one() {
     NodeProcess& away = *nodes_[random_.below(nodes_.size())];
     away.kill(random_.chance(0.5) ? transport::sim::PeersSee::reset
                                   : transport::sim::PeersSee::silence);
     const cluster::SweepOptions sweeps;
+    const MonotonicTime end = world_.now() + sweeps.away_time + sweeps.away_spread + minutes(2);
+    const Duration down_time =
+        random_.chance(0.5) ? random_.between(Duration(seconds(5)), sweeps.away_time) : hours(1);
     std::string undone;
-    run_until([&] { return (undone = undone_without(away.id(), nodes_, ring_)).empty(); },
-              sweeps.away_time + sweeps.away_spread + minutes(2));
+    const auto are_alike = [&] {
+      return (undone = undone_without(away.id(), nodes_, ring_)).empty();
+    };
+    while (!run_until(are_alike, std::min(down_time, end - world_.now())) && world_.now() < end) {
+      if (!away.running()) away.boot();
+      world_.run_for(sweeps.settle_time);
+      away.kill();
+    }
     violated(undone);
     if (!away.running()) away.boot();
   }
