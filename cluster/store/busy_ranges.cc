@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
+
 namespace grey::cluster {
 
 // So many small records are scanned in the time that it takes to look one up.
@@ -28,18 +30,29 @@ bool BusyRanges::note_cold_write(RangeToken token, const Ballot& range_promise) 
   Range& range = found->second;
   ++range.writes;
   end_period_later();
+  if (range.state == State::paused && executor_.now() >= range.not_before) end_pause(range);
   if (range.survey == nullptr && wants_survey(range)) {
     range.survey = std::make_shared<RangeSurvey>(range.arc, range_promise);
     const std::uint64_t paid_for = std::max(range.writes * weight_of_a_read, range.weight);
     turns_.push_back({&range, range.survey, 2 * (paid_for + std::exchange(range.growth, 0))});
     if (turns_.size() == 1) read_next_page();
   }
-  return range.is_busy;
+  return range.state == State::busy;
 }
 
 void BusyRanges::note_growth(RangeToken token, std::uint64_t weight) {
   auto* const found = ranges_.find(token);
-  if (found != nullptr && found->second.is_busy) found->second.growth += weight;
+  if (found != nullptr && found->second.state != State::calm) found->second.growth += weight;
+}
+
+void BusyRanges::want_sums(RangeToken token) {
+  auto* const found = ranges_.find(token);
+  if (found == nullptr || found->second.state == State::calm) return interrupt(token);
+  found->second.not_before = executor_.now() + options_.pause;
+  if (found->second.state == State::paused) return;
+  if (wanted_.empty()) next_wanted_ = 0;
+  wanted_.insert(token);
+  await_turn_to_count();
 }
 
 void BusyRanges::interrupt(RangeToken token) {
@@ -51,12 +64,12 @@ void BusyRanges::interrupt(RangeToken token) {
 
 bool BusyRanges::is_busy(RangeToken token) const noexcept {
   const auto* const found = ranges_.find(token);
-  return found != nullptr && found->second.is_busy;
+  return found != nullptr && found->second.state == State::busy;
 }
 
 std::size_t BusyRanges::count() const noexcept {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(ranges_, [](const auto& range) { return range.second.is_busy; }));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      ranges_, [](const auto& range) { return range.second.state == State::busy; }));
 }
 
 std::uint64_t BusyRanges::writes_needed(const Range& range) const noexcept {
@@ -64,7 +77,9 @@ std::uint64_t BusyRanges::writes_needed(const Range& range) const noexcept {
 }
 
 bool BusyRanges::wants_survey(Range& range) const {
-  if (range.is_busy) return range.growth > growth_factor * weight_of_a_read * writes_needed(range);
+  if (range.state != State::calm) {
+    return range.growth > growth_factor * weight_of_a_read * writes_needed(range);
+  }
   if (range.writes < writes_needed(range) || executor_.now() < range.not_before) return false;
   const SpanSum sum = leaves_.tree_of(range.arc.end)->sum();
   range.weight = std::max(range.weight, sum.keys);
@@ -100,7 +115,8 @@ void BusyRanges::on_page(bool was_read) {
   if (!survey->finished()) return;
   range->weight = survey->weight();
   range->survey = nullptr;
-  if (std::exchange(range->is_busy, true)) return;
+  if (range->state != State::calm) return;
+  range->state = State::busy;
   // The period in which it begins is not held against it.
   range->writes = std::max(range->writes, writes_needed(*range));
   end_period_later();
@@ -108,10 +124,38 @@ void BusyRanges::on_page(bool was_read) {
   leaves_.suspend(range->arc.end);
 }
 
+void BusyRanges::await_turn_to_count() {
+  leaves_.when_gaps_are_counted([this, alive = std::weak_ptr(alive_)] {
+    if (!alive.expired() && !wanted_.empty()) pause_next();
+  });
+}
+
+// By token, as the other replicas count. And round the ring, so that the last ones have their turn
+// however often the first ones are wanted again.
+void BusyRanges::pause_next() {
+  const auto next = wanted_.lower_bound(next_wanted_);
+  const RangeToken token = wanted_.extract(next == wanted_.end() ? wanted_.begin() : next).value();
+  next_wanted_ = token + 1;
+  Range& range = ranges_.find(token)->second;
+  range.state = State::paused;
+  range.not_before = executor_.now() + options_.pause;
+  leaves_.resume(token);
+  await_turn_to_count();
+}
+
+void BusyRanges::end_pause(Range& range) {
+  // Its count may have found a record that cannot be read.
+  if (!leaves_.tree_of(range.arc.end)->sum().known()) return calm(range);
+  range.state = State::busy;
+  leaves_.suspend(range.arc.end);
+}
+
 void BusyRanges::calm(Range& range) {
   range.writes = range.growth = 0;
   range.survey = nullptr;
-  if (std::exchange(range.is_busy, false)) leaves_.resume(range.arc.end);
+  if (std::exchange(range.state, State::calm) != State::busy) return;
+  wanted_.erase(range.arc.end);
+  leaves_.resume(range.arc.end);
 }
 
 void BusyRanges::end_period_later() {
@@ -120,11 +164,19 @@ void BusyRanges::end_period_later() {
     if (alive.expired()) return;
     timer_set_ = false;
     for (auto& [token, range] : ranges_) {
-      if (range.is_busy && 2 * range.writes < writes_needed(range)) calm(range);
+      if (range.state != State::calm && 2 * range.writes < writes_needed(range)) calm(range);
+      if (range.state != State::calm) end_period_later();
       range.writes = 0;
     }
-    if (count() > 0) end_period_later();
   });
+}
+
+void BusyRanges::check_invariants() const {
+  for (const auto& [token, range] : ranges_) {
+    const LeafTree* const tree = leaves_.tree_of(token);  // none before the leaves are open
+    GREY_CHECK((range.state == State::busy) == (tree != nullptr && tree->is_suspended()));
+  }
+  for (const RangeToken token : wanted_) GREY_CHECK(is_busy(token));
 }
 
 }  // namespace grey::cluster

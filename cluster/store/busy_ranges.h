@@ -4,7 +4,11 @@
 // the sums for repair: those of a busy range are given up, and counted when it is busy no more.
 //
 // A range is busy only after a survey that has read all of it, with no interrupt() since that
-// began.
+// began. A pause for a comparison leaves the survey valid: to read a key is always right.
+//
+//   calm --survey--> busy --its sums are wanted, and it is its turn--> paused
+//                     ^--------------nobody has wanted them for a while---'
+//   Both become calm when the writes have fallen to half, and by interrupt().
 //
 // Thread-safety: all methods and callbacks on the executor's thread.
 #pragma once
@@ -12,6 +16,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "cluster/register/range_map.h"
@@ -25,7 +30,7 @@ struct BusyRangeOptions {
   /// with half as many. So what has to be counted follows what was written lately, not the data.
   Duration period = std::chrono::minutes(2);
   std::uint64_t writes_min = 32;  // however few keys it has
-  /// After interrupt(). Longer than it takes a comparison to come back for the sums.
+  /// Longer than it takes a comparison to come back for the sums.
   Duration pause = std::chrono::seconds(30);
 };
 
@@ -44,15 +49,20 @@ class BusyRanges {
   [[gnu::always_inline]] void fetch(RangeToken range) const noexcept { ranges_.fetch(range); }
   /// The range may have become heavier (scan_weight_of).
   void note_growth(RangeToken range, std::uint64_t weight);
-  /// Its sums are needed, or what is stored is in doubt: it is not busy from here on, for a while.
+  /// It gets its sums, and keeps them for a while. Ranges are counted one after the other, and each
+  /// stays busy until its turn: else all writes would read for as long as all counts take.
+  void want_sums(RangeToken range);
+  /// What is stored is in doubt: it is not busy from here on, for a while.
   void interrupt(RangeToken range);
 
   bool is_busy(RangeToken range) const noexcept;
   std::size_t count() const noexcept;
+  void check_invariants() const;
 
  private:
+  enum class State : std::uint8_t { calm, busy, paused };
   struct Range {
-    bool is_busy = false;
+    State state = State::calm;
     std::uint64_t writes = 0;  // in this period
     std::uint64_t weight = 0;  // as last known; perhaps of a part only
     std::uint64_t growth = 0;  // since, at most
@@ -70,6 +80,9 @@ class BusyRanges {
   std::uint64_t writes_needed(const Range& range) const noexcept;
   void read_next_page();
   void on_page(bool was_read);
+  void await_turn_to_count();
+  void pause_next();
+  void end_pause(Range& range);
   void calm(Range& range);
   void end_period_later();
 
@@ -79,7 +92,9 @@ class BusyRanges {
   transport::Executor& executor_;
   storage::Engine& engine_;
   RangeMap<Range> ranges_;
-  std::deque<Turn> turns_;  // the first one is being read
+  std::deque<Turn> turns_;       // the first one is being read
+  std::set<RangeToken> wanted_;  // busy ones that wait for their count
+  RangeToken next_wanted_ = 0;   // the search for the next of them begins here
   bool timer_set_ = false;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 };

@@ -1,5 +1,7 @@
 // When a replica writes keys without reading them, and that it keeps its word all the same.
+#include <algorithm>
 #include <string>
+#include <vector>
 
 #include "cluster/store/testing/replica_fixture.h"
 
@@ -28,6 +30,16 @@ class BusyRangesTest : public ReplicaTest {
   void write(int keys, ByteView value = "v") {
     for (int i = 0; i < keys; ++i) {
       ASSERT_TRUE(await(accept("key " + std::to_string(i), next(), value)).granted);
+    }
+  }
+  /// New keys with the range's last token, which no other key has.
+  void write_to(RangeToken end, int keys) {
+    for (int i = 0; i < keys; ++i) {
+      const KeyName name = KeyName::make("t", std::to_string(++sequence_), end);
+      bool is_answered = false;
+      replica_->handle({1, end, name, AcceptRequest{value_at(next(), "v")}},
+                       [&](const ReplicaReply&) { is_answered = true; });
+      while (!is_answered) ASSERT_TRUE(executor_.run_one());
     }
   }
   void rest_and_reboot() {
@@ -92,6 +104,112 @@ TEST_F(BusyRangesTest, WhoWantsTheSumsGetsThemWhileTheWritesGoOn) {
   pass(options_.busy.pause);
   write(100);
   EXPECT_TRUE(is_busy());
+}
+
+class PausedRangeTest : public BusyRangesTest {
+ protected:
+  /// With so many keys that a few writes do not make it busy.
+  PausedRangeTest() {
+    write(1600);
+    rest_and_reboot();
+    write(150);
+    EXPECT_TRUE(is_busy());
+    replica_->want_sums(range);
+    pass(milliseconds(1000));
+    EXPECT_TRUE(sum().known());
+  }
+};
+
+TEST_F(PausedRangeTest, IsBusyAgainWithItsFirstWriteAfterThePause) {
+  pass(options_.busy.pause);
+  const std::uint64_t misses = replica_->counters().cache_misses;
+  write(1);
+  EXPECT_TRUE(is_busy());
+  EXPECT_EQ(replica_->counters().cache_misses, misses);
+}
+
+TEST_F(PausedRangeTest, KeepsItsSumsForAsLongAsTheyAreWanted) {
+  for (int look = 0; look < 20; ++look) {
+    pass(options_.busy.pause / 2);
+    write(50);
+    ASSERT_TRUE(sum().known());
+    replica_->want_sums(range);
+  }
+  EXPECT_EQ(sum().keys, 1600u);
+}
+
+TEST_F(PausedRangeTest, CalmsDownWithoutWrites) {
+  pass(2 * options_.busy.period);
+  write(10);
+  EXPECT_FALSE(is_busy());
+}
+
+TEST_F(PausedRangeTest, HoldsWhatItHasPromisedMeanwhile) {
+  await(prepare("k", at(5)));
+  pass(options_.busy.pause);
+  write_to(range, 1);
+  ASSERT_TRUE(is_busy());
+  EXPECT_FALSE(await(accept("k", at(4))).granted);
+}
+
+TEST_F(PausedRangeTest, IsNotBusyAgainAfterAFault) {
+  ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name_of("key 9")), random_));
+  EXPECT_EQ(await(read("key 9")).error, ErrorCode::storage_corrupt);
+  pass(options_.busy.pause);
+  write(1);
+  EXPECT_EQ(await(accept("key 9", next())).error, ErrorCode::storage_corrupt);
+}
+
+TEST_F(BusyRangesTest, AFaultThatOnlyTheCountHasFoundEndsTheBusyTime) {
+  write(100);
+  ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name_of("key 9")), random_));
+  replica_->want_sums(range);
+  pass(2 * options_.busy.pause);
+  ASSERT_TRUE(sum().unreadable);
+  write(1);
+  EXPECT_EQ(await(accept("key 9", next())).error, ErrorCode::storage_corrupt);
+}
+
+class ManyBusyRangesTest : public BusyRangesTest {
+ protected:
+  ManyBusyRangesTest() {
+    options_.ranges.clear();
+    for (const RangeToken end : all_) options_.ranges.push_back({end - 10, end});
+    reboot();
+    for (const RangeToken end : all_) write_to(end, 50);
+    EXPECT_EQ(replica_->busy_ranges(), all_.size());
+  }
+
+  bool has_sums(RangeToken end) const { return replica_->leaves().tree_of(end)->sum().known(); }
+  std::size_t counted() const {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(all_, [this](RangeToken end) { return has_sums(end); }));
+  }
+
+  const std::vector<RangeToken> all_{20, 30, 40, 50, 60};
+};
+
+TEST_F(ManyBusyRangesTest, EachStaysBusyUntilItsCountBegins) {
+  for (const RangeToken end : {40, 60, 20, 50, 30}) replica_->want_sums(end);
+  for (const RangeToken next : all_) {
+    while (!has_sums(next)) {
+      ASSERT_GE(replica_->busy_ranges() + counted() + 1, all_.size());
+      ASSERT_TRUE(executor_.run_one());
+      replica_->check_invariants();
+    }
+    EXPECT_EQ(counted(), next / 10 - 1);  // in the order that all replicas agree on
+  }
+}
+
+TEST_F(ManyBusyRangesTest, OneThatIsWantedAgainComesAfterThoseThatStillWait) {
+  disk_.options().read_latency_min = disk_.options().read_latency_max = options_.busy.pause / 2;
+  for (const RangeToken end : all_) replica_->want_sums(end);
+  while (!has_sums(30)) ASSERT_TRUE(executor_.run_one());
+  write_to(20, 1);
+  ASSERT_FALSE(has_sums(20));
+  replica_->want_sums(20);
+  while (!has_sums(20)) ASSERT_TRUE(executor_.run_one());
+  EXPECT_TRUE(has_sums(60));
 }
 
 TEST_F(BusyRangesTest, WhatAnEarlierLifeHasPromisedHolds) {

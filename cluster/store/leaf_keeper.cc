@@ -175,6 +175,11 @@ void LeafKeeper::resume(RangeToken range) {
   count_soon(tree);
 }
 
+void LeafKeeper::when_gaps_are_counted(Task task) {
+  on_gaps_counted_ = std::move(task);
+  post_count();
+}
+
 // Until it is over the leaf stays off the disk: a crash may leave the old record or the new one. A
 // count may see either, too, so it is told what to take it for.
 bool LeafKeeper::begin_large(RangeToken range, const KeyName& key, const Digest& before) {
@@ -251,6 +256,10 @@ void LeafKeeper::put_back_rested(std::uint64_t periods) {
 void LeafKeeper::count_soon(const LeafTree& tree) {
   if (!tree.wants_count()) return;
   wanting_.insert(tree.range());
+  post_count();
+}
+
+void LeafKeeper::post_count() {
   if (counting_ != nullptr || std::exchange(count_posted_, true)) return;
   executor_.post([this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
@@ -259,15 +268,20 @@ void LeafKeeper::count_soon(const LeafTree& tree) {
   });
 }
 
-// Gaps go range by range, and in the same order on all replicas: a comparison needs the whole of a
-// range on both sides. Otherwise a range gets as many turns as it has leaves waiting when it is
-// visited. With one turn each the large ranges would fall behind for as long as keys are added.
-std::optional<RangeToken> LeafKeeper::next_to_count() {
+std::optional<RangeToken> LeafKeeper::first_with_gaps() {
   for (auto at = wanting_.begin(); at != wanting_.end();) {
     const LeafTree& tree = *tree_of(*at);
     if (tree.has_gaps()) return *at;
     at = tree.wants_count() ? std::next(at) : wanting_.erase(at);
   }
+  return std::nullopt;
+}
+
+// Gaps go range by range, and in the same order on all replicas: a comparison needs the whole of a
+// range on both sides. Otherwise a range gets as many turns as it has leaves waiting when it is
+// visited. With one turn each the large ranges would fall behind for as long as keys are added.
+std::optional<RangeToken> LeafKeeper::next_to_count() {
+  if (const auto range = first_with_gaps()) return range;
   if (wanting_.empty()) return std::nullopt;
   if (turns_left_ > 0 && wanting_.contains(visited_)) {
     --turns_left_;
@@ -281,6 +295,7 @@ std::optional<RangeToken> LeafKeeper::next_to_count() {
 
 void LeafKeeper::count_next() {
   if (counting_ != nullptr) return;
+  if (on_gaps_counted_ && !first_with_gaps()) std::exchange(on_gaps_counted_, {})();
   while (const auto range = next_to_count()) {
     LeafTree* const tree = find(*range);
     const auto ahead = tree->begin_count();

@@ -67,6 +67,9 @@ class LeafKeeper {
   /// no sums, and any `before` will do.
   void suspend(RangeToken range);
   void resume(RangeToken range);
+  /// Runs `task`, later, when the count of a range that it resumes would begin at once. It takes
+  /// the place of one that still waits.
+  void when_gaps_are_counted(Task task);
 
   /// Before an orderly end: all leaves go back to the disk with the next batch, so that the next
   /// start has none to count but suspended ones. Does nothing if they are there.
@@ -106,6 +109,8 @@ class LeafKeeper {
   void put_back_rested(std::uint64_t periods);
   bool has_large_write(const LeafTree& tree, const Span& span) const noexcept;
   void count_soon(const LeafTree& tree);
+  void post_count();
+  std::optional<RangeToken> first_with_gaps();
   std::optional<RangeToken> next_to_count();
   void count_next();
   void read_page(const RecordSpan& span);
@@ -129,6 +134,7 @@ class LeafKeeper {
   RangeToken visited_ = 0;        // the range whose leaves have their turns
   std::size_t turns_left_ = 0;    // of that visit
   bool count_posted_ = false;
+  Task on_gaps_counted_;
   LeafCounters counters_;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 };

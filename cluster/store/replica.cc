@@ -482,6 +482,7 @@ void Replica::check_invariants() const {
   }
   GREY_CHECK(old_bytes == old_bytes_);
   GREY_CHECK(durable_number_ < open_number_);
+  busy_.check_invariants();
 }
 
 }  // namespace grey::cluster

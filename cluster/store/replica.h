@@ -137,8 +137,8 @@ class Replica {
   std::uint64_t epoch() const noexcept { return options_.epoch; }
   const LeafKeeper& leaves() const noexcept { return leaves_; }
   void doubt(RangeToken range, const Span& tokens) { leaves_.doubt(range, tokens); }
-  /// To be called by whoever compares the range, each time: a busy one has no sums until then.
-  void want_sums(RangeToken range) { busy_.interrupt(range); }
+  /// To be called by whoever compares the range, each time: a busy one has no sums otherwise.
+  void want_sums(RangeToken range) { busy_.want_sums(range); }
   std::size_t busy_ranges() const noexcept { return busy_.count(); }
 
   /// Tells of each key of which it has refused a record that is newer than its own. Others may have
