@@ -14,8 +14,12 @@ namespace grey::cluster {
 
 namespace {
 
-constexpr Duration retry_delay = std::chrono::seconds(2);         // after a peer did not answer
-constexpr Duration count_delay = std::chrono::milliseconds(300);  // while one side is counting
+constexpr Duration retry_delay = std::chrono::seconds(2);  // after a peer did not answer
+// While one side is counting, a share of the time so far: hundreds of ranges may wait for minutes.
+// The most is well within the pause of a busy range, which the other side would else end.
+constexpr int count_delay_share = 8;
+constexpr Duration count_delay_min = std::chrono::milliseconds(300);
+constexpr Duration count_delay_max = std::chrono::seconds(5);
 constexpr Duration feed_interval = std::chrono::milliseconds(10);
 
 std::string sentence_of(NodeId peer, std::size_t ranges, std::uint64_t keys, Duration took) {
@@ -178,6 +182,7 @@ void RangeSweeps::forget_sync_with(NodeId peer) {
 void RangeSweeps::forget_what_was_seen(Pair& pair) {
   pair.differences.forget();
   pair.again_delay = {};
+  pair.uncounted_since.reset();
   pair.is_outdated = pair.under_way;
 }
 
@@ -263,11 +268,16 @@ void RangeSweeps::on_compared(std::size_t index, Result<ComparedRange> found) {
 }
 
 Duration RangeSweeps::wait_after(Pair& pair, const ComparedRange& found, bool is_in_sync) {
+  const MonotonicTime now = executor_.now();
+  const MonotonicTime since = pair.uncounted_since.value_or(now);
+  pair.uncounted_since = found.uncounted.empty() ? std::nullopt : std::optional(since);
   if (is_in_sync) {
     pair.again_delay = {};
     return random_.between(options_.interval_max / 2, options_.interval_max);
   }
-  if (found.different.empty()) return count_delay;
+  if (found.different.empty()) {
+    return std::clamp((now - since) / count_delay_share, count_delay_min, count_delay_max);
+  }
   const bool closer = found.keys.size() < pair.state.keys_different;
   // Who is still counting cannot be in sync yet, however well repair works.
   const bool was_in_vain = pair.again_delay != Duration(0) && !closer && found.uncounted.empty();

@@ -120,6 +120,7 @@ class RangeSweeps {
     bool under_way = false;
     bool is_outdated = false;  // what is under way began before writes may have been missed
     Duration again_delay{};    // the last one; zero: nothing differed
+    std::optional<MonotonicTime> uncounted_since = {};  // every look has found one side counting
     LastingDifferences differences = {};
   };
   /// What differed, while it is handed over for repair.

@@ -252,6 +252,49 @@ TEST_F(RangeSweepsTest, BusyRangesAreCountedForAPeerThatIsBack) {
   }
 }
 
+/// Half of the ranges are busy, and a peer is back to nodes that take seconds to count one.
+class LongCounts : public RangeSweepsTest {
+ protected:
+  void SetUp() override {
+    RangeSweepsTest::SetUp();
+    w_.put_until_busy();
+    for (transport::sim::HostId host = 100; busy() < ranges() / 2; ++host) {
+      ASSERT_LT(host, 200u);
+      write(1 + host % 3, host, std::to_string(host) + " ", 100);
+    }
+    w_.process(3).kill();
+    w_.process(3).boot();
+    ASSERT_TRUE(w_.world.run_until([&] { return w_.joined(); }, 10s));
+    for (const NodeId id : {1, 2, 3}) {
+      storage::MemoryDiskOptions& disk = w_.process(id).disk().options();
+      disk.read_latency_min = disk.read_latency_max = 50s / ranges();
+    }
+  }
+  std::size_t ranges() { return w_.process(1).node().store().ring().range_count(); }
+  std::size_t busy() { return w_.process(1).node().store().replica().busy_ranges(); }
+};
+
+TEST_F(LongCounts, LeaveThoseBusyThatStillWait) {
+  const std::size_t before = busy();
+  w_.world.run_for(20s);
+  EXPECT_GT(busy(), before / 2);
+  EXPECT_LT(busy(), before);
+  ASSERT_TRUE(w_.world.run_until([&] { return all_in_sync(); }, 5min));
+  EXPECT_TRUE(all_equal());
+}
+
+TEST_F(LongCounts, AreAskedForLessAndLessOften) {
+  w_.process(1).disk().options().read_io_error_chance = 1;  // so that its count gets nowhere
+  w_.world.run_for(1min);
+  const std::size_t waiting = open(1) + open(2) + open(3);
+  const std::uint64_t before = total(&SweepCounters::ranges_compared);
+  w_.world.run_for(20s);
+  const std::uint64_t looks = total(&SweepCounters::ranges_compared) - before;
+  ASSERT_GE(waiting, ranges() / 2);
+  EXPECT_GE(looks, 3 * waiting);
+  EXPECT_LE(looks, 5 * waiting);
+}
+
 /// Starts the nodes, and in the end node 3 once more.
 void miss_on_node_3(NodeWorld& w, std::uint64_t writes) {
   ASSERT_TRUE(w.start());
