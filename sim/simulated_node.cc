@@ -84,7 +84,9 @@ void SimulatedNode::boot() {
     options.replica.large_value_bytes = 1;
   }
   if (profile_.is_soon_busy) {
-    options.replica.busy = {std::chrono::milliseconds(300), 1, std::chrono::milliseconds(500)};
+    // A purge needs the long pause. After the short one a range goes on before it has calmed down.
+    const std::chrono::milliseconds pause(random_.chance(0.5) ? 500 : 20);
+    options.replica.busy = {std::chrono::milliseconds(300), 1, pause};
   }
   if (profile_.leaf_rest_period > Duration(0)) {
     options.replica.leaf_rest_period = profile_.leaf_rest_period;
@@ -126,6 +128,19 @@ void SimulatedNode::boot() {
     // Not in every life: what nobody looks for has to be met by requests.
     if (profile_.disk_fault_share > 0 && incarnation_ % 3 == 0) scrubber_->start();
     if (profile_.tombstone_age > Duration(0)) start_purges();
+    if (profile_.is_soon_busy) want_sums_now_and_then();
+  });
+}
+
+// As comparisons do, so that busy ranges pause and go on.
+void SimulatedNode::want_sums_now_and_then() {
+  const Duration delay = random_.between(Duration(0), std::chrono::milliseconds(400));
+  executor().schedule_after(delay, [this, life = incarnation_] {
+    if (!ready() || incarnation_ != life || faults_ended_) return;
+    for (cluster::RangeId range = 0; range < ring_.range_count(); ++range) {
+      if (random_.chance(0.3)) node_->want_sums(ring_.end_of(range));
+    }
+    want_sums_now_and_then();
   });
 }
 

@@ -84,6 +84,7 @@ class SimulatedNode final : private cluster::PeerSender,
   void answer(std::uint32_t method, ByteView body, cluster::ComparisonAnswers::Done done);
   void end_question(std::uint64_t id, const Result<ByteView>& answer);
   void start_purges();
+  void want_sums_now_and_then();
   /// The storage has failed: the process ends itself, and is started again.
   void end_soon();
   void ask(NodeId to, const cluster::RoundRequest& request,
