@@ -47,9 +47,9 @@ void BusyRanges::note_growth(RangeToken token, std::uint64_t weight) {
 
 void BusyRanges::want_sums(RangeToken token) {
   auto* const found = ranges_.find(token);
-  if (found == nullptr || found->second.state == State::calm) return interrupt(token);
+  if (found == nullptr) return;
   found->second.not_before = executor_.now() + options_.pause;
-  if (found->second.state == State::paused) return;
+  if (found->second.state != State::busy) return;
   if (wanted_.empty()) next_wanted_ = 0;
   wanted_.insert(token);
   await_turn_to_count();
@@ -116,12 +116,12 @@ void BusyRanges::on_page(bool was_read) {
   range->weight = survey->weight();
   range->survey = nullptr;
   if (range->state != State::calm) return;
-  range->state = State::busy;
+  range->state = State::paused;
   // The period in which it begins is not held against it.
   range->writes = std::max(range->writes, writes_needed(*range));
   end_period_later();
   surveyed_(range->arc.end, survey->ballots());
-  leaves_.suspend(range->arc.end);
+  if (executor_.now() >= range->not_before) end_pause(*range);
 }
 
 void BusyRanges::await_turn_to_count() {
@@ -144,8 +144,7 @@ void BusyRanges::pause_next() {
 }
 
 void BusyRanges::end_pause(Range& range) {
-  // Its count may have found a record that cannot be read.
-  if (!leaves_.tree_of(range.arc.end)->sum().known()) return calm(range);
+  if (leaves_.tree_of(range.arc.end)->sum().unreadable) return calm(range);
   range.state = State::busy;
   leaves_.suspend(range.arc.end);
 }

@@ -6,8 +6,8 @@
 // A range is busy only after a survey that has read all of it, with no interrupt() since that
 // began. A pause for a comparison leaves the survey valid: to read a key is always right.
 //
-//   calm --survey--> busy --its sums are wanted, and it is its turn--> paused
-//                     ^--------------nobody has wanted them for a while---'
+//   calm --survey--> paused --nobody has wanted its sums for a while--> busy
+//                      ^------------they are wanted, and it is its turn---'
 //   Both become calm when the writes have fallen to half, and by interrupt().
 //
 // Thread-safety: all methods and callbacks on the executor's thread.

@@ -106,6 +106,30 @@ TEST_F(BusyRangesTest, WhoWantsTheSumsGetsThemWhileTheWritesGoOn) {
   EXPECT_TRUE(is_busy());
 }
 
+// Or nodes that their reads overload would miss writes, compare, and never get rid of the reads.
+TEST_F(BusyRangesTest, AComparisonDoesNotSetBackARangeThatIsGettingBusy) {
+  write(1600);
+  rest_and_reboot();
+  write(90);
+  replica_->want_sums(range);
+  pass(options_.busy.pause);
+  write(20);
+  EXPECT_TRUE(is_busy());
+}
+
+TEST_F(BusyRangesTest, NorIsASurveyUnderWayInVain) {
+  disk_.options().read_latency_min = disk_.options().read_latency_max = milliseconds(10);
+  write(static_cast<int>(options_.busy.writes_min));
+  ASSERT_FALSE(is_busy());
+  replica_->want_sums(range);
+  pass(options_.busy.pause / 2);
+  write(1);
+  EXPECT_TRUE(sum().known());
+  pass(options_.busy.pause / 2);
+  write(1);
+  EXPECT_TRUE(is_busy());
+}
+
 class PausedRangeTest : public BusyRangesTest {
  protected:
   /// With so many keys that a few writes do not make it busy.
