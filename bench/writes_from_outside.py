@@ -70,7 +70,7 @@ def observe(greyctl, load, reaches_all, both_filled):
                 took_s, compared = (now - then for now, then in zip(so_far(), before))
     if report["errors"]:
         print(f"{greyctl}, {load}: failed puts: {report['errors']}", file=sys.stderr)
-    puts = report["operations_per_second"] * MEASURED_S
+    puts = report["latency"]["count"]
     return 1e6 * took_s / puts, 1000 * report["latency"]["p99_ms"], compared
 
 

@@ -85,7 +85,7 @@ class SteadyPuts:
         grown = [[now - then for now, then in zip(counts, before[pid])]
                  for pid, counts in self._counts_by_process().items() if pid in before]
         took_s, compared, read = map(sum, zip(*grown))
-        puts = report["operations_per_second"] * duration_s
+        puts = report["latency"]["count"]  # also those that ended after the period
         repair = self.run("repair", "status")
         return (1e6 * took_s / puts, 1000 * report["latency"]["p99_ms"],
                 sum(report["errors"].values()), compared, 100 * read / len(grown) / puts,
