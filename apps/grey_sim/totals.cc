@@ -83,6 +83,7 @@ void Totals::add(const full_stack::FullRunReport& run) {
   add_fault("clog", run.nemesis.clogs);
   add_fault("slow_disk", run.nemesis.slow_disks);
   add_fault("detour", run.nemesis.detours);
+  add_fault("busy_range_compared", run.busy_ranges);
   add_fault("unreadable_disk", run.nemesis.unreadable_disks);
   add_fault("sync_failure", run.nemesis.sync_failures);
   add_fault("crash_loop", run.nemesis.crash_loops);

@@ -66,6 +66,7 @@ StoreNodeOptions store_options(const NodeConfig& config, const MemoryPlan& plan,
   options.repair.bytes_per_s_max = config.repair_bytes_per_s / environment.shard.count;
   options.repair.hint_bytes_max = config.hint_bytes_max / environment.shard.count;
   options.replica.tokens_lost = environment.tokens_lost;
+  if (environment.adjust_replica) environment.adjust_replica(options.replica);
   return options;
 }
 

@@ -50,6 +50,8 @@ struct NodeEnvironment {
   std::string server_version;
   protocol::Secret peer_secret = {};  // both where encryption is not off
   protocol::Secret client_secret = {};
+  /// For simulations, in which a hundred keys have to bring about what takes millions.
+  std::function<void(ReplicaOptions&)> adjust_replica = {};
   // Filled in by ShardedNode.
   std::uint64_t process_nonce = 0;  // see protocol::Hello
   SipHash::Key hash_key = {};       // secret

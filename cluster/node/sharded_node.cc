@@ -35,6 +35,7 @@ ShardedNode::ShardedNode(const NodeConfig& config, const Ring& ring, const NodeE
                                 .server_version = common.server_version,
                                 .peer_secret = common.peer_secret,
                                 .client_secret = common.client_secret,
+                                .adjust_replica = common.adjust_replica,
                                 .process_nonce = nonce,
                                 .hash_key = hash_key,
                                 .shard = {i, count},

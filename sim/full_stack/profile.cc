@@ -116,6 +116,23 @@ void seldom_faults(FullProfile& p, Random& random) {
   p.shards_max = random.chance(0.3) ? 3 : 1;
 }
 
+// Each fault has ranges compared, which takes them out of being busy for a pause: so faults are
+// further apart than that. With few tombstones, which keep a range from being busy.
+void soon_busy(FullProfile& p, Random& random) {
+  seldom_faults(p, random);
+  const Duration pause = random.between(Duration(seconds(10)), cluster::BusyRangeOptions().pause);
+  p.busy_ranges = {.period = random.between(pause, 4 * pause), .writes_min = 1, .pause = pause};
+  p.fault_interval_max = random.between(2 * pause, 5 * pause);
+  if (random.chance(0.5)) p.disk_damage_weight = 4;  // what nobody reads, nobody finds damaged
+  // Counts that take their time: ranges wait for their turns, and one replica for another.
+  if (random.chance(0.5)) p.disk.read_latency_max = milliseconds(random.between(5, 100));
+  p.workload.operations = 800;
+  p.workload.think_max = random.between(Duration(seconds(1)), Duration(seconds(3)));
+  p.workload.put_share = 0.6;
+  p.workload.cas_share = 0.1 * random.unit();
+  p.workload.remove_share = 0.01 * random.unit();
+}
+
 void crowds(FullProfile& p, Random& random) {
   p.workload.clients = random.between(1, 4);
   p.callers = static_cast<std::uint32_t>(random.between(40, 160) / p.workload.clients);
@@ -183,6 +200,10 @@ std::optional<FullProfile> FullProfile::draw(std::string_view kind, Random& rand
   }
   if (kind == "sparse") {
     seldom_faults(p, random);
+    return p;
+  }
+  if (kind == "busy") {
+    soon_busy(p, random);
     return p;
   }
   if (kind == "congested") {

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/random.h"
+#include "cluster/store/busy_ranges.h"
 #include "sim/full_stack/values.h"
 #include "sim/profile.h"
 #include "storage/memory/memory_disk.h"
@@ -24,6 +25,8 @@ struct FullProfile {
   std::optional<std::uint32_t> node_operations_max;       // overload.operations_max
   std::optional<std::uint64_t> node_memory_budget_bytes;  // memory.budget_bytes
   std::optional<std::uint64_t> node_hint_bytes;           // repair.hint_bytes
+  /// Replicas have these, and next to no cache. None: the product's, which no run makes busy.
+  std::optional<cluster::BusyRangeOptions> busy_ranges;
   bool must_carry_all = false;   // whatever nodes refuse, no operation may fail for it
   std::size_t listers = 0;       // programs that list all keys, again and again
   std::uint16_t shards_max = 1;  // every start of a node draws how many it has
@@ -75,6 +78,7 @@ struct FullProfile {
   /// "detours": clients write through nodes that have no replica of their keys;
   /// "absence": nodes are cut from each other, and then one goes with what it knows of that;
   /// "sparse": everything, but seldom, and many keys;
+  /// "busy": the same, and replicas accept without reading between their comparisons;
   /// "crowded": everything, and programs ask more at once than links carry or nodes admit;
   /// "congested": the same without faults;
   /// "failover-kill", "-vanish", "-freeze", "-drain", "-cut", "-isolate": the single faults above;

@@ -67,6 +67,7 @@ class Run {
     if (profile_.one_stays_away) check_repair_without_one();
     settle();
     check_repair();  // before all is read, which repairs, too
+    if (profile_.busy_ranges) check_repair_beside_writes();
     check_nodes();
     check_clients_after_faults();
     check_listings();
@@ -93,6 +94,11 @@ class Run {
         std::make_unique<NodeProcess>(world_, std::move(config), random_.fork(), profile_.disk));
     if (profile_.shards_max > 1) nodes_.back()->vary_shards(profile_.shards_max);
     if (profile_.preferred_homes) nodes_.back()->vary_preferred_homes();
+    if (!profile_.busy_ranges) return;
+    nodes_.back()->adjust_replica([busy = *profile_.busy_ranges](cluster::ReplicaOptions& replica) {
+      replica.cache_bytes_max = 600;
+      replica.busy = busy;
+    });
   }
 
   void add_program(std::uint32_t number) {
@@ -358,6 +364,32 @@ class Run {
     violated(undone);
   }
 
+  // Writes keep ranges busy, which have sums only while comparisons ask for them: all replicas have
+  // to have theirs at the same time. A new connection has the ranges compared.
+  void check_repair_beside_writes() {
+    const auto write_until = [this](const auto& holds, Duration limit) {
+      const MonotonicTime end = world_.now() + limit;
+      while (!holds() && world_.now() < end && report_.violation.empty()) {
+        run_clients(4 * clients_.size(), 1);
+      }
+      return holds();
+    };
+    write_until([] { return false; }, 2 * profile_.busy_ranges->pause);
+    const NodeId struck = nodes_[random_.below(nodes_.size())]->id();
+    for (const auto& node : nodes_) {
+      for_shards(*node, [this](const cluster::Node& shard) {
+        report_.busy_ranges += shard.store().replica().busy_ranges();
+      });
+      if (node->id() != struck) world_.reset_connections(struck, node->id());
+    }
+    world_.run_for(milliseconds(100));  // until both ends know
+    const auto are_in_sync = [this] {
+      return std::ranges::all_of(nodes_, [](const auto& node) { return says_in_sync(*node); });
+    };
+    if (!write_until(are_in_sync, minutes(2))) violated("nodes do not get in sync beside writes");
+    check_repair();
+  }
+
   // Nobody asks for anything any more: what is still held somewhere after half a minute, in which
   // connections whose other end has vanished are noticed, will be held for ever.
   void check_nothing_left_over() {
@@ -465,7 +497,7 @@ Result<FullRunReport> run_full_stack(const FullRunOptions& options) {
         ErrorCode::usage,
         "unknown profile '" + options.profile +
             "'; of the full stack there are calm, hostile, contention, "
-            "wide, listing, shards, single, homes, ailing, detours, absence, sparse, "
+            "wide, listing, shards, single, homes, ailing, detours, absence, sparse, busy, "
             "crowded, congested, and failover- with kill, vanish, freeze, drain, cut or isolate");
   }
   return Run(options, *std::move(profile), random).run();

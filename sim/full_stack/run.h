@@ -7,7 +7,7 @@
 // replicas become equal (undone_repair.h), every node serves every key, no operation fails, and in
 // the end nothing is left over of any request or connection. In the failover profiles one node goes
 // for ten seconds, and besides no operation fails, none is left unknown if its key is written once,
-// and throughput is back within two seconds.
+// and throughput is back within two seconds. Busy ranges get in sync also while writes go on.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -43,6 +43,8 @@ struct FullRunReport {
   DiskFaultCounters disk_faults;
   storage::MemoryDiskCounters disks;  // of all nodes
   std::uint64_t handed_over = 0;      // requests, from one shard of a node to another
+  /// Of replicas that were busy when their nodes had to get in sync beside writes.
+  std::size_t busy_ranges = 0;
   /// Empty if all is well; else what was violated, for people.
   std::string violation;
   History history;

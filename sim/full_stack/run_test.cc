@@ -55,6 +55,7 @@ std::vector<Block> blocks() {
   out.push_back({"detours", 0, 30});
   out.push_back({"absence", 0, 30});
   out.push_back({"sparse", 0, 60});
+  out.push_back({"busy", 0, 30});
   out.push_back({"calm", 0, 60});
   for (const char* fault : {"kill", "vanish", "freeze", "drain", "cut", "isolate"}) {
     out.push_back({std::string("failover-") + fault, 0, 4});
@@ -183,6 +184,12 @@ TEST(FullStack, CrowdsAskMoreThanIsCarried) {
   const auto run = run_full_stack({.seed = 2, .profile = "congested"});
   ASSERT_TRUE(run.has_value());
   EXPECT_TRUE(run->codes.contains(ErrorCode::overloaded));
+}
+
+TEST(FullStack, RangesAreBusyWhenTheyHaveToGetInSync) {
+  const auto run = run_full_stack({.seed = 1, .profile = "busy"});
+  ASSERT_TRUE(run.has_value());
+  EXPECT_GT(run->busy_ranges, 10u);
 }
 
 TEST(FullStack, ShardsHandOverWhatIsNotTheirs) {

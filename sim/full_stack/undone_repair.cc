@@ -14,9 +14,9 @@ using cluster::testing::NodeProcess;
 std::string undone_at(const NodeProcess& node, const DiskAudit& audit, const cluster::Ring& ring,
                       bool purges) {
   if (!node.serving()) return "does not serve";
+  if (!says_in_sync(node)) return "does not get in sync";
   for (std::size_t i = 0; i < node.shards().size(); ++i) {
     const cluster::Node& shard = node.shards().shard(i);
-    if (shard.sweeps().in_sync() < shard.sweeps().pairs()) return "does not get in sync";
     for (const cluster::RangeId range : ring.ranges_held_by(node.id())) {
       const auto* const tree = shard.store().replica().leaves().tree_of(ring.end_of(range));
       const std::string found = tree == nullptr ? "" : audit.finding_in(*tree);
@@ -47,6 +47,14 @@ std::string difference(const std::map<NodeId, DiskAudit>& audits, const cluster:
 }
 
 }  // namespace
+
+bool says_in_sync(const NodeProcess& node) {
+  for (std::size_t i = 0; i < node.shards().size(); ++i) {
+    const cluster::RangeSweeps& sweeps = node.shards().shard(i).sweeps();
+    if (sweeps.in_sync() < sweeps.pairs()) return false;
+  }
+  return true;
+}
 
 std::string undone_by_repair(const std::vector<std::unique_ptr<NodeProcess>>& nodes,
                              const cluster::Ring& ring, bool purges) {

@@ -9,6 +9,9 @@
 
 namespace grey::sim::full_stack {
 
+/// Of one that runs: with all replicas that it has to compare with.
+bool says_in_sync(const cluster::testing::NodeProcess& node);
+
 /// The first of these that does not hold yet, for people; empty if all do.
 ///
 ///   - Every pair of replicas is said to be in sync: who restarts one node after the other waits

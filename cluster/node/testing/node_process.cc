@@ -85,7 +85,8 @@ void NodeProcess::boot() {
                               .incarnation = incarnation_,
                               .memory_lost = memory_lost_,
                               .transport_reason = "simulated",
-                              .server_version = "simulated"};
+                              .server_version = "simulated",
+                              .adjust_replica = adjust_replica_};
   const std::vector<ShardedNode::Place> others(config_.cores - 1u, {transport, *engine_});
   node_ = std::make_unique<ShardedNode>(config_, *ring, environment, others,
                                         [this](Error error) { fail_soon(std::move(error)); });

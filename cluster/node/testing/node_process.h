@@ -48,6 +48,10 @@ class NodeProcess {
   void vary_preferred_homes() { draws_preferred_homes_ = true; }
   /// Every later boot has another number of shards, up to this one.
   void vary_shards(std::uint16_t shards_max) { shards_drawn_max_ = shards_max; }
+  /// NodeEnvironment::adjust_replica, from the next boot on.
+  void adjust_replica(std::function<void(ReplicaOptions&)> adjust) {
+    adjust_replica_ = std::move(adjust);
+  }
   /// SIGKILL: what is not synced may be lost; the connections end as `peers_see` says.
   void kill(transport::sim::PeersSee peers_see = transport::sim::PeersSee::reset);
   /// Killed at the n-th sync point from here (0: not at all any more); then calls `then`.
@@ -106,6 +110,7 @@ class NodeProcess {
   bool serving_ = false;
   bool terminating_ = false;
   std::uint32_t sync_countdown_ = 0;
+  std::function<void(ReplicaOptions&)> adjust_replica_;
   std::function<void()> after_sync_kill_;
   std::function<void(const Error&)> on_failure_;
 };
