@@ -1,8 +1,8 @@
 // The decoders of what REQUESTs and RESPONSEs carry: the methods of clients (data_messages.h,
-// list_messages.h, explain_messages.h, node_status.h) and of nodes among themselves
-// (peer_messages.h, scan_messages.h). What is refused must be refused by the error that its side
-// gives; what is accepted must keep the promises that the code behind it relies on, and survive
-// being encoded and decoded again.
+// list_messages.h, explain_messages.h, homes_messages.h, node_status.h) and of nodes among
+// themselves (peer_messages.h, scan_messages.h). What is refused must be refused by the error that
+// its side gives; what is accepted must keep the promises that the code behind it relies on, and
+// survive being encoded and decoded again.
 #include "base/check.h"
 #include "cluster/listing/scan_messages.h"
 #include "cluster/node/key_description.h"
@@ -12,6 +12,7 @@
 #include "fuzz/byte_source.h"
 #include "protocol/data_messages.h"
 #include "protocol/explain_messages.h"
+#include "protocol/homes_messages.h"
 #include "protocol/list_messages.h"
 #include "protocol/messages.h"
 #include "protocol/node_status.h"
@@ -105,6 +106,16 @@ void decode_information(ByteView body) {
     GREY_CHECK(twice.has_value() && *twice == *info);
   } else {
     GREY_CHECK(info.error().code == ErrorCode::bad_envelope);
+  }
+  HomesReply homes;
+  if (const ErrorCode code = decode(body, homes); code == ErrorCode::ok) {
+    GREY_CHECK(!homes.shards.empty() && homes.shards.size() <= limit::told_shards);
+    Bytes again;
+    encode(homes, again);
+    HomesReply twice;
+    GREY_CHECK(decode(again, twice) == ErrorCode::ok && twice == homes);
+  } else {
+    GREY_CHECK(code == ErrorCode::bad_envelope);
   }
   if (const auto status = decode_status(body)) {
     Bytes again;

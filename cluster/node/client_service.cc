@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/node/client_answers.h"
+#include "cluster/node/encoded_answer.h"
 #include "cluster/ring/token.h"
 
 namespace grey::cluster {
@@ -104,6 +105,7 @@ ErrorCode decode_operation(const rpc::IncomingRequest& request, const protocol::
 
 void ClientService::on_request(const rpc::IncomingRequest& request, rpc::Responder responder) {
   if (request.method == method::cluster_info) return answer_cluster_info(responder);
+  if (request.method == method::homes) return answer_homes(std::move(responder));
   if (request.method == method::status) {
     return answer_status(protocol::asks_for_ranges(request.body), std::move(responder));
   }
@@ -185,6 +187,20 @@ void ClientService::answer_cluster_info(rpc::Responder& responder) const {
   Bytes head;
   encode_head(info, head);
   (void)responder.answer({head, {}});
+}
+
+void ClientService::answer_homes(rpc::Responder responder) {
+  protocol::HomesReply reply{.epoch = store_.ring().topology().epoch,
+                             .node = store_.self(),
+                             .incarnation = store_.coordinator().incarnation(),
+                             .shards = {}};
+  router_.homes([reply = std::move(reply), responder = std::move(responder)](
+                    std::vector<protocol::ShardHomes> shards) mutable {
+    reply.shards = std::move(shards);
+    Bytes body;
+    encode(reply, body);
+    answer_encoded(std::move(body), responder);
+  });
 }
 
 void ClientService::answer_status(bool with_ranges, rpc::Responder responder) {

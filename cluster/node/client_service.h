@@ -1,5 +1,5 @@
 // Answers what clients ask: turns data methods into operations of the store and their outcomes into
-// replies, and says where everything is (CLUSTER_INFO).
+// replies, and says where everything is (CLUSTER_INFO, HOMES).
 //
 // Operations begin some at a time, in the order in which they came and before the turn of the event
 // loop is over: what they need is fetched from memory at once, where each would wait for its own.
@@ -63,6 +63,7 @@ class ClientService {
 
   void run_soon();
   void answer_cluster_info(rpc::Responder& responder) const;
+  void answer_homes(rpc::Responder responder);
   void answer_status(bool with_ranges, rpc::Responder responder);
 
   ShardRouter& router_;

@@ -98,6 +98,7 @@ std::optional<breaker::WorkKind> work_kind(std::uint32_t which) {
   switch (which) {
     case method::cluster_info:
     case method::status:
+    case method::homes:
       return std::nullopt;
     case method::put:
     case method::remove:

@@ -41,6 +41,29 @@ void ShardRouter::ask(std::uint16_t shard, std::move_only_function<void(Answer)>
   });
 }
 
+// `look(there)` runs on the loop of each shard; `done` has what they found, in their order.
+template <typename Answer, typename Look>
+void ShardRouter::gather(Look look, std::move_only_function<void(std::vector<Answer>)> done) {
+  struct Gathered {
+    std::move_only_function<void(std::vector<Answer>)> done;
+    std::vector<Answer> shards;
+    int missing;
+    void take(std::uint16_t shard, Answer answer) {
+      shards[shard] = std::move(answer);
+      if (--missing == 0) done(std::move(shards));
+    }
+  };
+  const auto gathered =
+      std::make_shared<Gathered>(std::move(done), std::vector<Answer>(shard_.count), shard_.count);
+  for (std::uint16_t shard = 0; shard < shard_.count; ++shard) {
+    if (shard == shard_.index) continue;
+    ask<Answer>(
+        shard, [gathered, shard](Answer answer) { gathered->take(shard, std::move(answer)); },
+        [look](ShardRouter& there, const auto& reply) { reply(look(there)); });
+  }
+  gathered->take(shard_.index, look(*this));
+}
+
 template <typename Answer>
 void ShardRouter::take_answer(std::uint64_t id, Answer answer) {
   auto waiting = std::get<Waiting<Answer>>(waiting_).extract(id);
@@ -147,26 +170,24 @@ void ShardRouter::copy(const CopyRequest& request, ComparisonAnswers::Done done)
 void ShardRouter::status(bool with_ranges,
                          std::move_only_function<void(protocol::NodeStatus)> done) {
   if (shard_.count == 1) return done(own_status_(with_ranges));
-  struct Gathered {
-    std::move_only_function<void(protocol::NodeStatus)> done;
-    std::vector<protocol::NodeStatus> shards;
-    int missing;
-  };
-  const auto gathered = std::make_shared<Gathered>(
-      std::move(done), std::vector<protocol::NodeStatus>(shard_.count), shard_.count - 1);
-  gathered->shards[shard_.index] = own_status_(with_ranges);
-  for (std::uint16_t shard = 0; shard < shard_.count; ++shard) {
-    if (shard == shard_.index) continue;
-    ask<protocol::NodeStatus>(
-        shard,
-        [gathered, shard](protocol::NodeStatus status) {
-          gathered->shards[shard] = std::move(status);
-          if (--gathered->missing == 0) gathered->done(merge_status(std::move(gathered->shards)));
-        },
-        [with_ranges](ShardRouter& there, const auto& reply) {
-          reply(there.own_status_(with_ranges));
-        });
-  }
+  gather<protocol::NodeStatus>(
+      [with_ranges](ShardRouter& there) { return there.own_status_(with_ranges); },
+      [done = std::move(done)](std::vector<protocol::NodeStatus> shards) mutable {
+        done(merge_status(std::move(shards)));
+      });
+}
+
+void ShardRouter::homes(std::move_only_function<void(std::vector<protocol::ShardHomes>)> done) {
+  gather<protocol::ShardHomes>(
+      [](ShardRouter& there) {
+        const Coordinator& coordinator = there.store_.coordinator();
+        protocol::ShardHomes shard{.sequence = coordinator.latest_sequence(), .ranges = {}};
+        for (const auto& [range, promise] : coordinator.promises()) {
+          shard.ranges.push_back({range, promise.round});
+        }
+        return shard;
+      },
+      std::move(done));
 }
 
 }  // namespace grey::cluster

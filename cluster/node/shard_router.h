@@ -18,6 +18,7 @@
 
 #include "cluster/ring/shard.h"
 #include "cluster/store/store_node.h"
+#include "protocol/homes_messages.h"
 #include "protocol/messages.h"
 #include "protocol/node_status.h"
 #include "transport/executor.h"
@@ -82,6 +83,8 @@ class ShardRouter {
   void judge_memory(const protocol::ProcessId& met, NodeId by);
   /// The status of the whole node; perhaps from inside the call.
   void status(bool with_ranges, std::move_only_function<void(protocol::NodeStatus)> done);
+  /// The promises that the shards hold, in their order; perhaps from inside the call.
+  void homes(std::move_only_function<void(std::vector<protocol::ShardHomes>)> done);
 
   Shard shard() const noexcept { return shard_; }
   /// Requests that this shard has handed to others.
@@ -98,6 +101,8 @@ class ShardRouter {
 
   template <typename Answer, typename Question>
   void ask(std::uint16_t shard, std::move_only_function<void(Answer)> done, Question question);
+  template <typename Answer, typename Look>
+  void gather(Look look, std::move_only_function<void(std::vector<Answer>)> done);
   template <typename Answer>
   void take_answer(std::uint64_t id, Answer answer);
 
@@ -109,7 +114,7 @@ class ShardRouter {
   std::uint64_t next_id_ = 1;
   std::uint64_t handed_over_ = 0;
   std::tuple<Waiting<OperationResult>, Waiting<ReplicaReply>, Waiting<protocol::NodeStatus>,
-             Waiting<Durable>, Waiting<Result<Bytes>>>
+             Waiting<protocol::ShardHomes>, Waiting<Durable>, Waiting<Result<Bytes>>>
       waiting_;
   const std::shared_ptr<ShardRouter*> here_ = std::make_shared<ShardRouter*>(this);
 };

@@ -427,7 +427,7 @@ void Coordinator::answer_early(OperationHandle handle, Running& running) {
 Ballot Coordinator::home_ballot_of(const HomeRange& home) const {
   if (home.state != HomeRange::State::held) return {};
   Ballot latest = home.promise;
-  latest.sequence = next_sequence_ - 1;
+  latest.sequence = latest_sequence();
   return latest;
 }
 

@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -221,6 +222,10 @@ class Coordinator final : private BallotSource {
   /// Whether this node holds the promise of the range.
   bool is_home(RangeToken range) const;
   std::size_t homes_held() const;
+  /// The promises that are held, by range.
+  std::vector<std::pair<RangeToken, Ballot>> promises() const;
+  /// Every later ballot of this coordinator has a higher one, whatever its range.
+  std::uint64_t latest_sequence() const noexcept { return next_sequence_ - 1; }
   /// Timers in memory, those of ended operations included.
   std::size_t timers_kept() const noexcept { return timers_.size(); }
 

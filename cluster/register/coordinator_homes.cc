@@ -190,6 +190,14 @@ bool Coordinator::is_home(RangeToken range) const {
   return found != nullptr && found->second.state == HomeRange::State::held;
 }
 
+std::vector<std::pair<RangeToken, Ballot>> Coordinator::promises() const {
+  std::vector<std::pair<RangeToken, Ballot>> held;
+  for (const auto& [token, home] : ranges_) {
+    if (home.state == HomeRange::State::held) held.emplace_back(token, home.promise);
+  }
+  return held;
+}
+
 std::size_t Coordinator::homes_held() const {
   return static_cast<std::size_t>(std::count_if(ranges_.begin(), ranges_.end(), [](const auto& r) {
     return r.second.state == HomeRange::State::held;
