@@ -36,7 +36,10 @@ void ClusterMap::set_expected(NodeId node, MonotonicTime until) {
 void ClusterMap::set_up(NodeId node, bool up) {
   const auto found = nodes_.find(node);
   if (found == nodes_.end()) return;
-  found->second = {.up = up, .suspect_until = {}, .expected_until = {}};
+  State& state = found->second;
+  state.up = up;
+  state.suspect_until = {};
+  if (!up) state.expected_until = {};
 }
 
 void ClusterMap::set_suspect(NodeId node, MonotonicTime until) {
@@ -76,8 +79,8 @@ MonotonicTime ClusterMap::home_expected_until(cluster::Token token, MonotonicTim
   if (any_expected_until_ <= now) return now;
   for (const NodeId node : ring_->homes_of(range_of(token))) {
     const State& state = nodes_.at(node);
-    if (state.up) break;
     if (state.expected_until > now) return state.expected_until;
+    if (state.up) break;
   }
   return now;
 }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/clock.h"
@@ -22,13 +23,15 @@ class ClusterMap {
   bool known() const noexcept { return ring_.has_value(); }
   /// Valid once known().
   const cluster::Topology& topology() const noexcept { return ring_->topology(); }
-  std::size_t range_count() const noexcept { return ring_ ? ring_->range_count() : 0; }
+  std::span<const cluster::Token> range_ends() const noexcept { return ring_->ends(); }
   cluster::RangeId range_of(cluster::Token token) const noexcept { return ring_->range_of(token); }
   /// The token that names a range.
   cluster::Token end_of(cluster::RangeId range) const { return ring_->end_of(range); }
 
-  /// A first connection to the node is under way, and worth waiting for until then, or set_up().
+  /// A first connection to the node is under way, or the first question on it; that is worth
+  /// waiting for until then, or until the node is set down.
   void set_expected(NodeId node, MonotonicTime until);
+  void clear_expected(NodeId node) { set_expected(node, {}); }
   void set_up(NodeId node, bool up);
   void set_suspect(NodeId node, MonotonicTime until);
   void clear_suspect(NodeId node);
@@ -37,7 +40,7 @@ class ClusterMap {
   /// The nodes that are up, best first: the range's replicas, the preferred home first,
   /// then replicas that are suspect, then the others.
   void candidates(cluster::RangeId range, MonotonicTime now, std::vector<NodeId>& out) const;
-  /// Until when a better home for a key than any that is up is expected; `now` if none is.
+  /// Until when the best home for a key that is not down is expected; `now` if it is there.
   MonotonicTime home_expected_until(cluster::Token token, MonotonicTime now) const;
 
  private:

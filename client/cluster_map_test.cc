@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "client/window_book.h"
-
 namespace grey::client {
 namespace {
 
@@ -87,36 +85,15 @@ TEST_F(ClusterMapTest, ANewTopologyKeepsWhatIsKnownOfItsNodes) {
   EXPECT_EQ(candidates().size(), 3u);
 }
 
-TEST(WindowBook, StartsFromNothing) {
-  WindowBook book;
-  book.reset(3, 10);
-  EXPECT_EQ(book.window(5), (protocol::WireWindow{3, {}, 64}));
-}
-
-TEST(WindowBook, FollowsTheHomeUpwards) {
-  WindowBook book;
-  book.reset(1, 10);
-  book.note_hint(5, {7, protocol::WireBallot{1, 7, 2, 1, 40}});
-  EXPECT_EQ(book.window(5).low, (protocol::WireBallot{1, 7, 2, 1, 40}));
-  EXPECT_EQ(book.window(5).round_high, 71u);
-  book.note_hint(5, {6, protocol::WireBallot{1, 6, 1, 1, 1}});
-  EXPECT_EQ(book.window(5).low.round, 7u) << "a late answer takes nothing back";
-  EXPECT_EQ(book.window(4).low, protocol::WireBallot{});
-  EXPECT_EQ(book.window(4).round_high, 71u) << "rounds are the cluster's";
-}
-
-TEST(WindowBook, IgnoresBallotsOfAnotherEpoch) {
-  WindowBook book;
-  book.reset(2, 10);
-  book.note_hint(5, {7, protocol::WireBallot{3, 9, 2, 1, 40}});
-  EXPECT_EQ(book.window(5).low, protocol::WireBallot{});
-}
-
-TEST(WindowBook, StaysBelowTheEndOfRounds) {
-  WindowBook book;
-  book.reset(1, 1);
-  book.note_round(~0ull);
-  EXPECT_LT(book.window(0).round_high, protocol::limit::round_end);
+TEST_F(ClusterMapTest, AHomeIsExpectedUntilItHasAnsweredOrIsDown) {
+  const cluster::Token token = map.end_of(range);
+  for (const NodeId node : {replicas[0], replicas[1]}) map.set_expected(node, now + node * 1s);
+  map.set_up(replicas[0], true);
+  EXPECT_EQ(map.home_expected_until(token, now), now + replicas[0] * 1s);
+  map.set_up(replicas[0], false);
+  EXPECT_EQ(map.home_expected_until(token, now), now + replicas[1] * 1s);
+  map.clear_expected(replicas[1]);
+  EXPECT_EQ(map.home_expected_until(token, now), now);
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace {
 constexpr Duration watch_interval = std::chrono::milliseconds(500);
 /// After this long without any node the seeds are tried again.
 constexpr Duration seeds_again_after = std::chrono::seconds(2);
-/// How long writes wait for the first connection to their home, while other nodes are up.
+/// How long writes wait for the first connection to their home, and then for its answer to HOMES.
 constexpr Duration first_connection_wait = std::chrono::milliseconds(100);
 constexpr Duration info_timeout = std::chrono::seconds(2);
 constexpr std::uint32_t info_bytes_max = 1u << 20;
@@ -154,7 +154,7 @@ void Links::on_state(Link& link, const rpc::ChannelState& state) {
                    link.endpoint.to_string() + ": " + state.last_error.message()};
   }
   const bool up = state.phase == rpc::ChannelState::Phase::connected;
-  if (up) link.is_expected = false;
+  const bool is_first = up && std::exchange(link.is_expected, false);
   if (state.last_error && std::exchange(link.is_expected, false)) {
     map_.set_up(link.node, false);
     return events_.on_node_news();
@@ -170,6 +170,7 @@ void Links::on_state(Link& link, const rpc::ChannelState& state) {
   }
   ask(link);
   if (link.node == 0) return;
+  ask_for_homes(link, is_first);
   reach_shards(link);
   events_.on_node_news();
 }
@@ -180,21 +181,45 @@ void Links::refresh() {
   }
 }
 
-void Links::ask(Link& link) {
-  if (std::exchange(link.asking, true)) return;
-  link.channel->call({.method = protocol::method::cluster_info,
+// `on_answer` is not called if the link has gone meanwhile.
+void Links::call(Link& link, std::uint32_t method, std::uint32_t reply_bytes_max,
+                 void (Links::*on_answer)(Link&, const rpc::Reply&)) {
+  link.channel->call({.method = method,
                       .deadline = transport_.now() + info_timeout,
-                      .reply_bytes_max = info_bytes_max,
+                      .reply_bytes_max = reply_bytes_max,
                       .tenant = config_.tenant,
                       .trace = {},
                       .idempotency = {}},
-                     {}, [this, id = link.id](const rpc::Reply& reply) { on_info(id, reply); });
+                     {}, [this, id = link.id, on_answer](const rpc::Reply& reply) {
+                       const auto found = links_.find(id);
+                       if (found != links_.end()) (this->*on_answer)(*found->second, reply);
+                     });
 }
 
-void Links::on_info(std::uint64_t id, const rpc::Reply& reply) {
-  const auto found = links_.find(id);
-  if (found == links_.end()) return;
-  Link& link = *found->second;
+void Links::ask(Link& link) {
+  if (std::exchange(link.asking, true)) return;
+  call(link, protocol::method::cluster_info, info_bytes_max, &Links::on_info);
+}
+
+// A node that falls silent before it has answered would leave a new client's writes unknown.
+void Links::ask_for_homes(Link& link, bool is_first_connection) {
+  if (is_first_connection) {
+    map_.set_expected(link.node, transport_.now() + first_connection_wait);
+    map_.set_suspect(link.node, transport_.now() + info_timeout);
+  }
+  call(link, protocol::method::homes, protocol::limit::homes_bytes, &Links::on_homes);
+}
+
+// Without the answer, which older nodes do not give, windows only begin lower.
+void Links::on_homes(Link& link, const rpc::Reply& reply) {
+  protocol::HomesReply homes;
+  if (reply.ok() && protocol::decode(reply.body, homes) == ErrorCode::ok) book_.note_homes(homes);
+  map_.clear_expected(link.node);
+  if (reply.answered) map_.clear_suspect(link.node);
+  events_.on_node_news();
+}
+
+void Links::on_info(Link& link, const rpc::Reply& reply) {
   link.asking = false;
   Result<protocol::ClusterInfo> info = std::unexpected(reply.error());
   if (reply.ok()) info = protocol::decode_cluster_info(reply.body);
@@ -216,7 +241,7 @@ void Links::adopt(protocol::ClusterInfo info) {
       last_error_ = adopted.error();
       return;
     }
-    book_.reset(info.epoch, map_.range_count());
+    book_.reset(info.epoch, map_.range_ends());
     cluster_id_ = info.cluster_id;
     info_ = std::move(info);
   } else if (info.epoch == info_.epoch) {

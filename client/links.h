@@ -25,7 +25,7 @@ class LinkEvents {
   virtual ~LinkEvents() = default;
   /// A topology was learnt, the first or a newer one.
   virtual void on_topology() = 0;
-  /// A node has come up, or one that was expected has not.
+  /// A node has come up, has told of its homes, or was expected in vain.
   virtual void on_node_news() = 0;
 };
 
@@ -73,8 +73,12 @@ class Links {
   void leave_shards(NodeId node);
   void start_seeds();
   void on_state(Link& link, const rpc::ChannelState& state);
+  void call(Link& link, std::uint32_t method, std::uint32_t reply_bytes_max,
+            void (Links::*on_answer)(Link&, const rpc::Reply&));
   void ask(Link& link);
-  void on_info(std::uint64_t link, const rpc::Reply& reply);
+  void on_info(Link& link, const rpc::Reply& reply);
+  void ask_for_homes(Link& link, bool is_first_connection);
+  void on_homes(Link& link, const rpc::Reply& reply);
   void adopt(protocol::ClusterInfo info);
   void reconcile();
   void drop_seeds();

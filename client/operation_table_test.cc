@@ -51,6 +51,10 @@ class ScriptedNode final : private rpc::RequestHandler {
     return options;
   }
   void on_request(const rpc::IncomingRequest& request, rpc::Responder responder) override {
+    if (request.method == protocol::method::homes) {
+      EXPECT_TRUE(responder.refuse(ErrorCode::unknown_method));
+      return;
+    }
     if (request.method != protocol::method::cluster_info)
       return held.push_back(std::move(responder));
     Bytes head;

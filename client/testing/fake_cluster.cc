@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "client/cluster_map.h"
 #include "protocol/explain_messages.h"
+#include "protocol/homes_messages.h"
 #include "protocol/list_messages.h"
 #include "protocol/node_status.h"
 
@@ -94,6 +95,10 @@ class FakeCluster::Node final : public rpc::RequestHandler {
       info.server_version = cluster_.store.server_version;
       encode_head(info, head);
       (void)responder.answer({.head = head, .value = {}});
+      return;
+    }
+    if (request.method == protocol::method::homes) {  // as an older node would
+      (void)responder.refuse(ErrorCode::unknown_method);
       return;
     }
     ++requests;

@@ -61,6 +61,8 @@ class Ring {
     __builtin_prefetch(&first_ranges_[token >> token_shift_]);
   }
   Token end_of(RangeId range) const noexcept { return ends_[range]; }
+  /// Of all ranges, rising.
+  std::span<const Token> ends() const noexcept { return ends_; }
   Arc arc_of(RangeId range) const noexcept;
 
   /// The nodes that hold the range, the primary first; as many as the

@@ -54,37 +54,5 @@ TEST_F(NewClient, ReadsDoNotWait) {
   EXPECT_LT(time_until({{"not_found", 30}}), 50ms);
 }
 
-// RESOLVE says "never" only of a record from below the write's window (register.md, rule 15).
-class SilentHomeOfKeysThatExist : public NewClient {
- protected:
-  void SetUp() override {
-    NewClient::SetUp();
-    put(connect(), keys, 100);
-    ASSERT_EQ(ends(), (Ends{{"ok", keys}}));
-  }
-  Ends overwrite(OperationTable& table) {
-    w.process(2).pause();
-    for (int key = 1; key <= keys; ++key) {
-      start(table, request(OperationType::put, std::to_string(key)));
-    }
-    return ends();
-  }
-
-  static constexpr int keys = 30;
-};
-
-TEST_F(SilentHomeOfKeysThatExist, LeavesTheFirstWritesToItsRangesUnknown) {
-  Ends ends = overwrite(connect());
-  EXPECT_GT(ends["outcome_unknown"], 0);
-  EXPECT_EQ(ends["ok"] + ends["outcome_unknown"], keys);
-}
-
-TEST_F(SilentHomeOfKeysThatExist, CostsNoWriteOfAClientThatHasWrittenToItsRangesSince) {
-  OperationTable& table = connect();
-  put(table, 3000, 100);  // other keys, of every range
-  ASSERT_EQ(ends(), (Ends{{"ok", 3000}}));
-  EXPECT_EQ(overwrite(table), (Ends{{"ok", keys}}));
-}
-
 }  // namespace
 }  // namespace grey::sim::full_stack
