@@ -8,11 +8,12 @@ keys beside it. A node is frozen when the first has been running for some time, 
 Builds take turns, each time with a new cluster (`greyctl dev`).
 Prints a table in Markdown: medians, and the least and most of the rounds."""
 import collections
+import concurrent.futures
 import contextlib
 import pathlib
 import sys
 import tempfile
-import threading
+import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
@@ -36,10 +37,12 @@ def measure(greyctl, load):
 
         puts.run(*puts.bench, "--workload", "get", "--outstanding", 256, "--duration", "100ms")
         others = [*puts.greyctl, *map(str, putting(load.others_per_s, 2, PATIENCE_S))]
-        freeze = threading.Timer(load.age_s, puts.press, ("stop", 1))
-        with background_load(others, 1) if load.others_per_s else contextlib.nullcontext():
-            freeze.start()
-            errors = puts.run(*putting(load.puts_per_s, 1, load.age_s + FROZEN_S))["errors"]
+        with background_load(others, 1) if load.others_per_s else contextlib.nullcontext(), \
+                concurrent.futures.ThreadPoolExecutor() as beside:
+            report = beside.submit(puts.run, *putting(load.puts_per_s, 1, load.age_s + FROZEN_S))
+            time.sleep(load.age_s)
+            puts.press("stop", 1)
+            errors = report.result()["errors"]
         puts.press("cont", 1)
         return errors.pop("outcome_unknown", 0), sum(errors.values())
 
