@@ -110,6 +110,34 @@ void add_store_rows(std::vector<RowPlan>& rows) {
                   {{per_second, "grey-memory", "redis-memory", at_least, 1}}});
 }
 
+// More connections have bytes than a node has receive buffers.
+void add_crowd_rows(std::vector<RowPlan>& rows) {
+  rows.push_back({"put-crowd",
+                  "durable quorum put, 100 B, 1,000 clients",
+                  shape(Operation::put, 1000, 1, 100),
+                  {"grey-patient", "etcd", "skeleton"},
+                  {},
+                  true});
+  rows.push_back({"get-crowd",
+                  "linearizable get, 100 B, 1,000 clients",
+                  shape(Operation::get, 1000, 1, 100),
+                  {"grey-patient", "etcd", "skeleton-memory"},
+                  {},
+                  true});
+  rows.push_back({"put-16k-crowd",
+                  "durable quorum put of 16 KiB, 300 clients",
+                  shape(Operation::put, 300, 1, 16 * kib),
+                  {"grey-patient", "etcd", "skeleton"},
+                  {},
+                  true});
+  rows.push_back({"get-16k-crowd",
+                  "linearizable get of 16 KiB, 300 clients",
+                  shape(Operation::get, 300, 1, 16 * kib),
+                  {"grey-patient", "etcd"},
+                  {},
+                  true});
+}
+
 // As a service does it: all of its requests go through one client.
 void add_shared_client_rows(std::vector<RowPlan>& rows) {
   rows.push_back({"put-shared",
@@ -234,6 +262,7 @@ const std::vector<RowPlan>& row_plans() {
   static const std::vector<RowPlan> plans = [] {
     std::vector<RowPlan> rows;
     add_store_rows(rows);
+    add_crowd_rows(rows);
     add_shared_client_rows(rows);
     add_fallback_rows(rows);
     add_wire_rows(rows);
