@@ -42,9 +42,13 @@ class BufferRing {
   BufferWaiters& waiters() noexcept { return waiters_; }
   /// Once a turn. True if some are left waiting.
   bool wake_waiters() {
+    is_crowded_ = !spare_.empty() && waiters_.size() > offered();
     waiters_.wake(offered());
     return !waiters_.empty();
   }
+  /// Messages are so large that the quota keeps buffers back, and more streams wait than get their
+  /// turn. A stream's next message would then hardly ever find a buffer.
+  bool is_crowded() const noexcept { return is_crowded_; }
 
  private:
   struct Free {
@@ -64,6 +68,7 @@ class BufferRing {
   Options options_;
   BufferQuota quota_;
   BufferWaiters waiters_;
+  bool is_crowded_ = false;
   std::vector<std::uint16_t> spare_;  // the last one was used last
   std::unique_ptr<io_uring_buf_ring, Free> entries_;
   std::unique_ptr<char, Free> data_;

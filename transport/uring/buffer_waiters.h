@@ -31,6 +31,7 @@ class BufferWaiter {
 class BufferWaiters {
  public:
   bool empty() const noexcept { return heap_.empty(); }
+  std::size_t size() const noexcept { return heap_.size(); }
   void push(BufferWaiter& waiter) {
     if (waiter.place_ == 0) waiter.place_ = ++last_place_;
     heap_.push_back({waiter.place_, &waiter});

@@ -170,19 +170,28 @@ void Connection::arm_receive() {
     return;
   }
   io_uring_sqe* entry = next_entry();
-  io_uring_prep_recv_multishot(entry, descriptor(), nullptr, 0, 0);
-  entry->flags |= IOSQE_BUFFER_SELECT;
   buffers_ = &loop().buffers_for(*this);
+  if (buffers_->is_crowded() && !has_more_) {
+    io_uring_prep_recv(entry, descriptor(), nullptr, 0, 0);
+  } else {
+    io_uring_prep_recv_multishot(entry, descriptor(), nullptr, 0, 0);
+  }
+  entry->flags |= IOSQE_BUFFER_SELECT;
   entry->buf_group = buffers_->group();
   launch(entry, slot_receive);
   receiving_ = true;
 }
 
 void Connection::wait_for_buffers() {
-  ++loop().counters().buffers_exhausted;
+  GREY_CHECK(!receiving_ && !waiting_for_buffers_);
   waiting_for_buffers_ = true;
   buffers_ = &loop().buffers_for(*this);
   buffers_->waiters().push(*this);
+}
+
+void Connection::ran_out_of_buffers() {
+  ++loop().counters().buffers_exhausted;
+  wait_for_buffers();
   // The kernel wants a buffer before it looks for bytes: a silent one must hold up nobody.
   if (newcomer_ == Newcomer::yes && has_unread_bytes(descriptor())) {
     newcomer_ = Newcomer::starved;
@@ -205,9 +214,13 @@ void Connection::received(int result, std::uint32_t flags) {
   if (flags & IORING_CQE_F_BUFFER) {
     const auto buffer = static_cast<std::uint16_t>(flags >> IORING_CQE_BUFFER_SHIFT);
     const auto size = static_cast<std::size_t>(std::max(result, 0));
-    if (size > 0) take_bytes(buffers_->view(buffer, size));
+    const bool has_more = (flags & IORING_CQE_F_SOCK_NONEMPTY) != 0;
+    if (size > 0) take_bytes(buffers_->view(buffer, size), has_more);
     buffers_->give_back(buffer, size);
-    if (size > 0) return;
+    if (size > 0) {
+      if (!receiving_ && buffers_->is_crowded()) wait_for_buffers();
+      return;
+    }
   }
   switch (result) {
     case 0:
@@ -215,7 +228,7 @@ void Connection::received(int result, std::uint32_t flags) {
       receive_side_ = ReceiveSide::end_pending;
       break;
     case -ENOBUFS:
-      wait_for_buffers();
+      ran_out_of_buffers();
       break;
     case -ECANCELED:
     case -EINTR:
@@ -226,11 +239,14 @@ void Connection::received(int result, std::uint32_t flags) {
   }
 }
 
-void Connection::take_bytes(std::string_view bytes) {
+void Connection::take_bytes(std::string_view bytes, bool has_more) {
   prefetch_bytes(bytes.data(), 0, 2 * cache_line_bytes);  // while the handler finds its own state
   ++loop().counters().receives;
   loop().counters().bytes_received += bytes.size();
-  give_up_place();
+  // Who turns out to have more goes on in the next turn: a peer's link must not be held to one
+  // buffer for each round of a thousand clients.
+  const bool had_more = std::exchange(has_more_, has_more);
+  if (had_more || !has_more) give_up_place();
   be_new_no_more();
   if (can_deliver() && held_.empty()) {
     handler_->on_receive(bytes);

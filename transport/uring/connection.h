@@ -1,5 +1,9 @@
-// A TCP connection in the ring: one multishot receive that delivers from the shared buffers, and at
-// most one gathered send.
+// A TCP connection in the ring: one receive that delivers from the shared buffers, and at most one
+// gathered send.
+//
+// The receive is multishot, unless the buffers are crowded. Then the kernel would watch the socket
+// only to find no buffer for the next message, and stop watching again. So a stream takes one
+// buffer when its turn comes, and queues again at once.
 #pragma once
 #include <memory>
 #include <string>
@@ -42,9 +46,10 @@ class Connection final : public Resource, private BufferWaiter {
 
   void buffers_free() override;
   void be_new_no_more() noexcept;
+  void ran_out_of_buffers();
   void wait_for_buffers();
   void received(int result, std::uint32_t flags);
-  void take_bytes(std::string_view bytes);
+  void take_bytes(std::string_view bytes, bool has_more);
   bool may_call() { return handler_ != nullptr && !ending() && loop().running(); }
   bool can_deliver() { return may_call() && !paused_; }
   void deliver_held();
@@ -66,6 +71,7 @@ class Connection final : public Resource, private BufferWaiter {
   bool cancelling_receive_ = false;  // and is being cancelled
   enum class Newcomer : std::uint8_t { yes, starved, no } newcomer_ = Newcomer::yes;
   bool waiting_for_buffers_ = false;
+  bool has_more_ = false;  // than the last buffer could take
   ReceiveSide receive_side_ = ReceiveSide::open;
   Bytes held_;            // received while paused
   bool sending_ = false;  // a send is in the ring
