@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/random.h"
+#include "cluster/ring/token.h"
 
 namespace grey::cluster {
 namespace {
