@@ -39,5 +39,7 @@ grey_program(lincheck_bench SOURCES lincheck.cc DEPS base lincheck LIBS benchmar
 grey_program(prefetch_bench SOURCES prefetch.cc DEPS base
   LIBS benchmark::benchmark benchmark::benchmark_main)
 grey_program(hash_bench SOURCES hash.cc DEPS base)
+grey_program(copy_bench SOURCES copy.cc DEPS base
+  LIBS benchmark::benchmark benchmark::benchmark_main)
 add_subdirectory(compare)
 add_subdirectory(instructions)

@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "bench/steady_copy.h"
 #include "transport/stream.h"
 
 namespace grey::bench {
@@ -12,7 +13,9 @@ class Sender : public transport::StreamHandler {
  public:
   explicit Sender(std::unique_ptr<transport::Stream> stream) : stream_(std::move(stream)) {}
   void start() { stream_->start(*this); }
-  void append(ByteView bytes) { next_.append(bytes); }
+  void append(ByteView bytes) {
+    if (!bytes.empty()) copy_steadily(bytes, next_.extend(bytes.size()));
+  }
   void flush() {
     if (next_.empty() || stream_ == nullptr) return;
     if (sending_) return stream_->hurry_sent();
