@@ -158,6 +158,13 @@ void add_shared_client_rows(std::vector<RowPlan>& rows) {
                   {"grey", "grey-library", "grey-blocking", "etcd"},
                   {},
                   true});
+  rows.push_back({"get-1m",
+                  "linearizable get of one value of 1 MiB, one client with one under way",
+                  shape(Operation::get, 1, 1, 1024 * kib),
+                  {"grey", "grey-library", "grey-blocking", "etcd"},
+                  {},
+                  true});
+  rows.back().shape.keys = 1;
 }
 
 // As in a container whose profile forbids io_uring: some of the rows above, without their goals.
