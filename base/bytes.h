@@ -26,9 +26,11 @@ inline char* resize_for_overwrite(Bytes& bytes, std::size_t size) {
 class SharedBytes {
  public:
   SharedBytes() = default;
-  explicit SharedBytes(Bytes bytes) {
-    auto owner = std::make_shared<const Bytes>(std::move(bytes));
-    view_ = *owner;
+  explicit SharedBytes(Bytes bytes)
+      : SharedBytes(std::make_shared<const Bytes>(std::move(bytes))) {}
+  /// Joins the owners of a string, which none of them may change meanwhile. Null is empty.
+  explicit SharedBytes(std::shared_ptr<const Bytes> owner) noexcept {
+    if (owner != nullptr) view_ = *owner;
     owner_ = std::move(owner);
   }
   /// One allocation, for the bytes and the count of their owners.

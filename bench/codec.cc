@@ -106,7 +106,9 @@ struct Echo final : SessionEvents {
     session->release(token, at);
   }
   void oneway(const OnewayView&, CreditToken, const SharedBytes&) override {}
-  void response(const ResponseView&, std::uint64_t, const SharedBytes&) override { ++responses; }
+  void response(const ResponseView&, std::uint64_t, const std::shared_ptr<Bytes>&) override {
+    ++responses;
+  }
   void cancel(std::uint64_t, ErrorCode) override {}
   void pong(std::uint64_t) override {}
   void goaway(const GoAway&) override {}

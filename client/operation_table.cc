@@ -274,9 +274,9 @@ void OperationTable::on_reply(std::uint64_t cookie, const rpc::Reply& reply) {
   transport_.cancel(std::exchange(running.timer, 0));
   const MonotonicTime now = transport_.now();
   note_latency(running, which, reply, now);
-  FlowReply read = read_reply(running, reply);
-  read.has_yielded = std::exchange(running.has_yielded, false);
   pace_by(running, which, reply, now);
+  FlowReply read = read_reply(running, reply);  // the last to look at the reply
+  read.has_yielded = std::exchange(running.has_yielded, false);
   flowcontrol::WorkWindow* const window = leave_room(running);
   carry_out(running, running.flow.on_reply(read, now), now);
   if (window != nullptr) wake_for_room(*window);
@@ -315,6 +315,7 @@ FlowReply OperationTable::read_reply(Running& running, const rpc::Reply& reply) 
                 .detail = reply.detail};
   if (!reply.answered || !map_.known()) return out;
   protocol::WireHint hint;
+  ByteView wanted;  // of the body, by whoever has asked
   ErrorCode bad = ErrorCode::ok;
   if (reply.ok() && running.flow.type() == OperationType::exists) {
     protocol::ExistsReply found;
@@ -326,19 +327,19 @@ FlowReply OperationTable::read_reply(Running& running, const rpc::Reply& reply) 
     protocol::ListReply page;
     bad = protocol::decode(reply.body, {}, page);
     hint.round_seen = page.round_seen;
-    if (bad == ErrorCode::ok) running.got.assign(reply.body);
+    wanted = reply.body;
   } else if (reply.ok() && running.flow.type() == OperationType::explain) {
     protocol::ExplainReply told;
     bad = protocol::decode(reply.body, told);
     hint.round_seen = told.round_seen;
-    if (bad == ErrorCode::ok) running.got.assign(reply.body);
+    wanted = reply.body;
   } else if (reply.ok() && running.asked.attempt == AttemptKind::read) {
     protocol::GetReply got;
     bad = protocol::decode(reply.body, {}, got);
     hint = got.hint;
     out.version = got.version;
     out.expires_at_ms = got.expires_at_ms;
-    if (bad == ErrorCode::ok) running.got.assign(got.value);
+    wanted = got.value;
   } else if (reply.ok() && running.asked.attempt == AttemptKind::resolve) {
     protocol::ResolveReply resolved;
     bad = protocol::decode(reply.body, resolved);
@@ -358,6 +359,10 @@ FlowReply OperationTable::read_reply(Running& running, const rpc::Reply& reply) 
     return out;
   }
   book_.note_hint(map_.range_of(running.flow.token()), hint);
+  if (!wanted.empty()) {
+    running.got = reply.take(wanted);
+    out.detail = {};  // it was a view of the reply, and success needs no explaining
+  }
   return out;
 }
 

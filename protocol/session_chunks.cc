@@ -3,6 +3,7 @@
 // was admitted whole with the first chunk, so no half-admitted message ever waits for what another
 // holds. Chunks of responses use the room that the request reserved.
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "base/check.h"
@@ -114,10 +115,11 @@ void Session::Core::refuse_stream(const ChunkView& chunk, ErrorCode code, Instan
 
 void Session::Core::complete_in_stream(InStream stream, std::uint16_t flags, Instant at) {
   if (!stream.admitted) return complete_discarded(stream);
-  const SharedBytes whole(std::move(stream.data));
+  const auto bytes = std::make_shared<Bytes>(std::move(stream.data));
+  const ByteView whole = *bytes;
   const CreditToken token{.admitted_bytes = stream.total_bytes};
   Kind kind{};
-  ErrorCode bad = decode_kind(whole.view(), kind);
+  ErrorCode bad = decode_kind(whole, kind);
   if (bad == ErrorCode::ok && kind != stream.message_kind) bad = ErrorCode::bad_chunk;
   RequestView request;
   ResponseView response;
@@ -125,13 +127,13 @@ void Session::Core::complete_in_stream(InStream stream, std::uint16_t flags, Ins
   if (bad == ErrorCode::ok) {
     switch (kind) {
       case Kind::request:
-        bad = decode(whole.view(), config_.envelope, request);
+        bad = decode(whole, config_.envelope, request);
         break;
       case Kind::response:
-        bad = decode(whole.view(), config_.envelope, response);
+        bad = decode(whole, config_.envelope, response);
         break;
       default:
-        bad = decode(whole.view(), config_.envelope, oneway);
+        bad = decode(whole, config_.envelope, oneway);
         break;
     }
   }
@@ -145,13 +147,13 @@ void Session::Core::complete_in_stream(InStream stream, std::uint16_t flags, Ins
   }
   if (kind == Kind::request) {
     request.priority = (flags & flag::priority) != 0;
-    deliver_request(request, token, whole, at);
+    deliver_request(request, token, SharedBytes(bytes), at);
   } else if (kind == Kind::response) {
-    deliver_response(response, whole.size(), whole, at);
+    deliver_response(response, whole.size(), bytes, at);
     unadmit(token.admitted_bytes);
   } else {
     oneway.priority = (flags & flag::priority) != 0;
-    events_.oneway(oneway, token, whole);
+    events_.oneway(oneway, token, SharedBytes(bytes));
   }
 }
 

@@ -123,7 +123,7 @@ class Session::Core {
   void deliver_request(const RequestView& request, CreditToken token, const SharedBytes& chunked,
                        Instant at);
   void deliver_response(const ResponseView& response, std::size_t envelope_bytes,
-                        const SharedBytes& chunked, Instant at);
+                        const std::shared_ptr<Bytes>& chunked, Instant at);
   bool take_credit(std::size_t bytes, Instant at);
   void return_credit(std::uint64_t bytes, Instant at);
   void grant_if_due(Instant at);

@@ -5,6 +5,7 @@
 // have unfinished messages unadmitted, abort() it first.
 #pragma once
 #include <cstdint>
+#include <memory>
 
 #include "base/bytes.h"
 #include "base/error.h"
@@ -49,8 +50,10 @@ class SessionEvents {
   virtual void oneway(const OnewayView& oneway, CreditToken token, const SharedBytes& chunked) = 0;
   /// The answer to a request. `context` is what send_request() was given. Each request that was
   /// sent gets exactly one, unless the session fails first; also one that was cancelled.
+  /// `chunked` has the message's bytes if it came in chunks, else it is null. They are the owner's:
+  /// it may keep them or change them, since the session does not look at them again.
   virtual void response(const ResponseView& response, std::uint64_t context,
-                        const SharedBytes& chunked) = 0;
+                        const std::shared_ptr<Bytes>& chunked) = 0;
   /// The peer no longer wants the answer to this request (which may have been answered already).
   virtual void cancel(std::uint64_t request_id, ErrorCode code) = 0;
   /// The answer to ping(nonce).

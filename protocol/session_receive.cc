@@ -223,7 +223,7 @@ void Session::Core::on_response(ByteView envelope, Instant at) {
 }
 
 void Session::Core::deliver_response(const ResponseView& response, std::size_t envelope_bytes,
-                                     const SharedBytes& chunked, Instant at) {
+                                     const std::shared_ptr<Bytes>& chunked, Instant at) {
   OutstandingRequest* request = requests_.find(response.request_id);
   if (request == nullptr || !request->sent) {
     return fail_with(ErrorCode::unexpected_message, "a response without its request", at);

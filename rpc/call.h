@@ -7,6 +7,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string_view>
 
 #include "base/bytes.h"
@@ -51,12 +52,16 @@ struct Reply {
   std::uint32_t retry_after_ms = 0;
   std::string_view detail{};  // for people; may be empty
   ByteView body{};            // one encoded MessagePack value
-  /// The message's bytes if it came in chunks, else empty: keep a copy of this to keep `body`.
-  const SharedBytes* chunked = nullptr;
+  /// The message's bytes if it came in chunks; for owner() and take().
+  const std::shared_ptr<Bytes>* chunked = nullptr;
 
   bool ok() const noexcept { return code == ErrorCode::ok; }
   /// For SharedBytes::keep() of the body or of a part.
-  SharedBytes owner() const { return chunked != nullptr ? *chunked : SharedBytes(); }
+  SharedBytes owner() const { return chunked != nullptr ? SharedBytes(*chunked) : SharedBytes(); }
+  /// `part` of the body as a string of the caller's. A message that came in chunks becomes that
+  /// string, unless somebody has its owner(): a second one of that size would double the memory,
+  /// and cost more in page faults than all else. So **the reply's views end with this call**.
+  Bytes take(ByteView part) const;
   Error error() const { return {code, std::string(detail)}; }
 };
 

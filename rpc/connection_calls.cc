@@ -1,6 +1,7 @@
 // Our calls: from call() to their completion.
 #include <utility>
 
+#include "base/check.h"
 #include "rpc/connection_core.h"
 
 namespace grey::rpc {
@@ -19,6 +20,16 @@ class OneCall final : public CallSink {
 };
 
 }  // namespace
+
+Bytes Reply::take(ByteView part) const {
+  if (part.empty() || chunked == nullptr || chunked->use_count() != 1) return Bytes(part);
+  Bytes& whole = **chunked;
+  const auto begin = static_cast<std::size_t>(part.data() - whole.data());
+  GREY_CHECK(begin <= whole.size() && part.size() <= whole.size() - begin);
+  whole.resize(begin + part.size());
+  whole.erase(0, begin);
+  return std::move(whole);
+}
 
 CallSink& sink_of(CallFunction done) { return *new OneCall(std::move(done)); }
 
@@ -159,7 +170,7 @@ void ConnectionCore::complete(PendingCall& call, const Reply& reply) {
 }
 
 void ConnectionCore::response(const protocol::ResponseView& response, std::uint64_t context,
-                              const SharedBytes& chunked) {
+                              const std::shared_ptr<Bytes>& chunked) {
   PendingCall* call = calls_.find(context);
   if (call == nullptr || call->ended) return;  // given up meanwhile
   complete(*call, {.code = response.code,

@@ -88,7 +88,7 @@ class ConnectionCore final : transport::StreamHandler, protocol::SessionEvents {
   void oneway(const protocol::OnewayView& oneway, protocol::CreditToken token,
               const SharedBytes& chunked) override;
   void response(const protocol::ResponseView& response, std::uint64_t context,
-                const SharedBytes& chunked) override;
+                const std::shared_ptr<Bytes>& chunked) override;
   void cancel(std::uint64_t request_id, ErrorCode code) override;
   void pong(std::uint64_t nonce) override;
   void goaway(const protocol::GoAway& goaway) override;

@@ -44,7 +44,8 @@ class EchoEvents final : public SessionEvents {
     session->release(token, at);
   }
   void oneway(const OnewayView&, CreditToken, const SharedBytes&) override {}
-  void response(const ResponseView& response, std::uint64_t, const SharedBytes&) override {
+  void response(const ResponseView& response, std::uint64_t,
+                const std::shared_ptr<Bytes>&) override {
     ++responses;
     ok_ &= response.code == ErrorCode::ok && response.body.size() == sizeof payload_ + 2;
   }

@@ -56,7 +56,8 @@ class RecordingEvents : public SessionEvents {
   void oneway(const OnewayView& o, CreditToken token, const SharedBytes&) override {
     oneways.push_back({o.method, Bytes(o.tenant), Bytes(o.body), token});
   }
-  void response(const ResponseView& r, std::uint64_t context, const SharedBytes&) override {
+  void response(const ResponseView& r, std::uint64_t context,
+                const std::shared_ptr<Bytes>&) override {
     responses.push_back(
         {r.request_id, context, r.code, Bytes(r.detail), r.retry_after_ms, Bytes(r.body)});
   }

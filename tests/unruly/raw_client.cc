@@ -131,7 +131,7 @@ Status RawClient::ask(std::uint32_t method, const Bytes& head, const SharedBytes
 }
 
 void RawClient::response(const protocol::ResponseView& response, std::uint64_t,
-                         const SharedBytes&) {
+                         const std::shared_ptr<Bytes>&) {
   ++answers_[response.code];
   retry_after_ms_max_ = std::max(retry_after_ms_max_, response.retry_after_ms);
 }

@@ -48,7 +48,7 @@ class RawClient final : private protocol::ClientEvents {
              std::uint32_t reply_bytes_max);
 
   void response(const protocol::ResponseView& response, std::uint64_t context,
-                const SharedBytes& chunked) override;
+                const std::shared_ptr<Bytes>& chunked) override;
   void failed(const Error&) override {}
 
   SystemClock clock_;

@@ -41,7 +41,7 @@ class SessionLoad::Line final : public bench::BareConnection, private protocol::
  private:
   void established(const protocol::PeerInfo&) override { ++load_.established_; }
   void response(const protocol::ResponseView& response, std::uint64_t context,
-                const SharedBytes&) override {
+                const std::shared_ptr<Bytes>&) override {
     load_.on_response(static_cast<std::size_t>(context), response);
   }
   void failed(const Error& error) override { load_.result_ = std::unexpected(error); }

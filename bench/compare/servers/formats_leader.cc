@@ -123,7 +123,8 @@ class FormatsLeader final : private protocol::SessionEvents {
 
   void established(const protocol::PeerInfo&) override {}
   void oneway(const protocol::OnewayView&, protocol::CreditToken, const SharedBytes&) override {}
-  void response(const protocol::ResponseView&, std::uint64_t, const SharedBytes&) override {}
+  void response(const protocol::ResponseView&, std::uint64_t,
+                const std::shared_ptr<Bytes>&) override {}
   void cancel(std::uint64_t, ErrorCode) override {}
   void pong(std::uint64_t) override {}
   void goaway(const protocol::GoAway&) override {}
