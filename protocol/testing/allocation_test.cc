@@ -23,6 +23,7 @@ void* counted_realloc(void* block, std::size_t size, const char*, int) {
   return std::realloc(block, size);
 }
 void uncounted_free(void* block, const char*, int) { std::free(block); }
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): a C function, due before any allocation
 const bool openssl_is_counted =
     CRYPTO_set_mem_functions(counted_malloc, counted_realloc, uncounted_free) == 1;
 }  // namespace
