@@ -127,6 +127,7 @@ struct Surroundings {
   const sigset_t& signals;
   logging::NodeLog& log;
   const SystemClock& clock;
+  std::uint64_t spare_descriptors;
 };
 
 Result<node_disk::OpenedDatabase> open_database(storage::DataDirectory& directory,
@@ -246,6 +247,8 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
 
   Process process(*loops, log);
   storage::RocksDbOptions options = engine_options(config);
+  options.open_journal_files_max =
+      std::min(options.open_journal_files_max, around.spare_descriptors);
   options.on_background_error = [&](const Error& error) { process.fail_with(error); };
   options.on_bad_file = [&](const Error& error) {
     if (error.code == ErrorCode::storage_corrupt) return process.fail_with(error);
@@ -278,13 +281,14 @@ Status run(cluster::NodeConfig config, const NodeSecrets& secrets) {
   ::signal(SIGPIPE, SIG_IGN);                // a reader of the log that has gone
   const SystemClock clock;
   logging::NodeLog log(log_options(config), clock);
-  if (Status fitted = fit_descriptors(config, log.logger()); !fitted) {
-    log.logger().error("{}", fitted.error().message());
-    return fitted;
+  const auto spare_descriptors = fit_descriptors(config, log.logger());
+  if (!spare_descriptors) {
+    log.logger().error("{}", spare_descriptors.error().message());
+    return std::unexpected(spare_descriptors.error());
   }
   Suspicion suspicion;
   while (true) {
-    Status ended = live({config, secrets, signals, log, clock}, suspicion);
+    Status ended = live({config, secrets, signals, log, clock, *spare_descriptors}, suspicion);
     if (suspicion.reason.empty()) return ended;
     log.logger().warn("service has ended; it begins again after a look for damaged files");
   }

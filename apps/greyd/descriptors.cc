@@ -28,18 +28,18 @@ std::uint64_t descriptors_beside_clients(const cluster::NodeConfig& config) {
 
 }  // namespace
 
-Status fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log) {
+Result<std::uint64_t> fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log) {
   const std::uint64_t limit = raise_descriptor_limit();
   const std::uint64_t reserved = descriptors_beside_clients(config);
   const std::uint64_t wanted = reserved + config.connections_max;
-  if (wanted <= limit) return {};
+  if (wanted <= limit) return limit - wanted;
   const std::string advice = "the process may have " + std::to_string(limit) +
                              " open files: raise that to " + std::to_string(wanted) +
                              " (ulimit -n, LimitNOFILE)";
   if (reserved >= limit) return fail(ErrorCode::config_bad_value, advice);
   config.connections_max = static_cast<std::uint32_t>(limit - reserved);
   log.warn("limits.connections is lowered to {}, since {}", config.connections_max, advice);
-  return {};
+  return 0;
 }
 
 }  // namespace grey::greyd

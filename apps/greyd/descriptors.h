@@ -3,6 +3,8 @@
 #pragma once
 #include <spdlog/fwd.h>
 
+#include <cstdint>
+
 #include "base/error.h"
 #include "cluster/config/node_config.h"
 
@@ -10,7 +12,8 @@ namespace grey::greyd {
 
 /// Raises the process's soft limit of open files to the hard one, as systemd.exec(5) asks of
 /// programs that do not use select(). If that is still too few, lowers `config.connections_max` and
-/// warns. Fails with config_bad_value if there is room for no client at all.
-Status fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log);
+/// warns. Fails with config_bad_value if there is room for no client at all. Returns how many are
+/// left over, for files that are only worth keeping open.
+Result<std::uint64_t> fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log);
 
 }  // namespace grey::greyd

@@ -1,10 +1,5 @@
 #include "storage/rocksdb/kept_values.h"
 
-#include <memory>
-
-#include "storage/journal_format.h"
-#include "storage/rocksdb/file_part.h"
-#include "storage/rocksdb/journal_files.h"
 #include "storage/rocksdb/status.h"
 
 namespace grey::storage {
@@ -47,19 +42,6 @@ Result<KeptList> refer(const rocksdb::WriteBatch& group, const GroupPlace& place
   const auto status = group.Iterate(&referring);
   if (!status.ok()) return std::unexpected(to_error(status, "a group of the journal"));
   return std::move(referring.list);
-}
-
-Result<Bytes> read_kept_value(rocksdb::FileSystem& files, const std::string& directory,
-                              const JournalReference& value) {
-  const std::string path = journal_path(directory, value.file);
-  const Sectors sectors = sectors_with(value.place, value.value_bytes);
-  std::unique_ptr<rocksdb::FSRandomAccessFile> file;
-  rocksdb::IOStatus status = files.NewRandomAccessFile(path, {}, &file, nullptr);
-  if (status.IsPathNotFound()) return Bytes();
-  Bytes read;
-  if (status.ok()) status = read_part(*file, sectors.at, sectors.bytes, read);
-  if (!status.ok()) return std::unexpected(to_error(status, path));
-  return content_of(read, value.group, value.place, value.value_bytes);
 }
 
 }  // namespace grey::storage

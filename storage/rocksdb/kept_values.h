@@ -6,13 +6,10 @@
 // told from the value. The bytes themselves are checked by whoever stores records, who has sealed
 // them (record_frame.h); damage gives a value that is cut short.
 #pragma once
-#include <rocksdb/file_system.h>
 #include <rocksdb/write_batch.h>
 
 #include <cstdint>
-#include <string>
 
-#include "base/bytes.h"
 #include "base/error.h"
 #include "storage/rocksdb/kept_list.h"
 #include "storage/rocksdb/stored_value.h"
@@ -34,9 +31,5 @@ struct GroupPlace {
 /// that stay in the journal. Returns these.
 Result<KeptList> refer(const rocksdb::WriteBatch& group, const GroupPlace& place,
                        rocksdb::WriteBatch& into);
-
-/// The stored value in the journal of the database in `directory`, or what can be read of it.
-Result<Bytes> read_kept_value(rocksdb::FileSystem& files, const std::string& directory,
-                              const JournalReference& value);
 
 }  // namespace grey::storage

@@ -15,6 +15,16 @@ Peeked peeked_of(const rocksdb::Status& found, ByteView stored, std::size_t valu
   return {true, Bytes(stored)};
 }
 
+/// Of a value that stays in the journal, under a lease from before its reference was read. What is
+/// wrong with one is for a get() to tell.
+Peeked peek_kept(const ValueFiles& values, ByteView reference, std::size_t value_bytes_max) {
+  const std::size_t bytes = value_bytes_of(reference);
+  if (bytes > value_bytes_max) return {};
+  Result<Bytes> value = values.read(Bytes(reference), whole_value);
+  if (!value || value->size() != bytes) return {};
+  return {true, *std::move(value)};
+}
+
 }  // namespace
 
 Result<std::optional<Bytes>> Reader::get_beginning(ByteView key, std::size_t value_bytes_max) {
@@ -66,12 +76,16 @@ std::vector<Peeked> Reader::peek(std::span<const Bytes> keys, std::size_t value_
   prefetch_places(from_.memtables, wanted);
   std::vector<rocksdb::PinnableSlice> stored(keys.size());
   std::vector<rocksdb::Status> found(keys.size());
+  const ValueFiles::Lease files = from_.values.lease();
   auto limited = options();
   limited.value_size_soft_limit = 1u << 20;  // who holds many large values is not read to the end
   from_.database.MultiGet(limited, from_.database.DefaultColumnFamily(), keys.size(), wanted.data(),
                           stored.data(), found.data());
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    peeked[i] = peeked_of(found[i], stored[i].ToStringView(), value_bytes_max);
+    const ByteView held = stored[i].ToStringView();
+    peeked[i] = found[i].ok() && journal_reference_in(held)
+                    ? peek_kept(from_.values, held, value_bytes_max)
+                    : peeked_of(found[i], held, value_bytes_max);
   }
   return peeked;
 }

@@ -13,6 +13,7 @@
 #include "storage/rocksdb/file_watch.h"
 #include "storage/rocksdb/giving_way.h"
 #include "storage/rocksdb/kept_files.h"
+#include "storage/rocksdb/kept_reader.h"
 #include "storage/rocksdb/large_puts.h"
 #include "storage/rocksdb/opening.h"
 #include "storage/rocksdb/reader.h"
@@ -84,6 +85,7 @@ struct RocksDbEngine::Parts {
   std::unique_ptr<rocksdb::DB> database;
   std::shared_ptr<KeptFiles> kept = std::make_shared<KeptFiles>();
   std::unique_ptr<Journal> journal;
+  std::unique_ptr<KeptReader> kept_reader;
   std::unique_ptr<ValueFiles> values;
   std::unique_ptr<ReaderPool> readers;
   std::unique_ptr<LargePuts> large_puts;
@@ -256,7 +258,9 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
       return std::unexpected(std::move(journal.error()));
     }
     parts->journal = *std::move(journal);
-    parts->values = std::make_unique<ValueFiles>(*parts->database);
+    parts->kept_reader = std::make_unique<KeptReader>(parts->environment->GetFileSystem(), path,
+                                                      options.open_journal_files_max);
+    parts->values = std::make_unique<ValueFiles>(*parts->database, *parts->kept_reader);
     if (Status found = parts->values->open(); !found) {
       mailbox->close();
       return std::unexpected(std::move(found.error()));
@@ -275,7 +279,8 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
                           options.journal_bytes_max},
         check_room, parts->health, executor);
     parts->cleaner = std::make_unique<ValueCleaner>(
-        ValueCleaner::Target{*parts->database, *parts->values, *parts->committer, *parts->kept},
+        ValueCleaner::Target{*parts->database, *parts->values, *parts->committer, *parts->kept,
+                             *parts->kept_reader},
         options.value_check_interval);
     parts->large_puts = std::make_unique<LargePuts>(*parts->database, *parts->values,
                                                     *parts->committer, check_room, parts->health);

@@ -61,6 +61,9 @@ struct RocksDbOptions {
   int reader_threads = 2;
   int background_jobs_max = 2;
   int open_files_max = 512;
+  /// Beside those, so many files of the journal may stay open from one read of a value to the next,
+  /// for about a value_check_interval (kept_reader.h). The default will do for 8 GiB of them.
+  std::size_t open_journal_files_max = 1024;
   /// Where most keys begin with this, and then a hash, a change finds its place in memory soonest.
   char hashed_after = '\0';
   /// About so large do table files get. Smaller ones are for tests.

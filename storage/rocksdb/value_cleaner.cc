@@ -9,7 +9,6 @@
 
 #include "storage/rocksdb/giving_way.h"
 #include "storage/rocksdb/journal_files.h"
-#include "storage/rocksdb/kept_values.h"
 
 namespace grey::storage {
 namespace {
@@ -179,8 +178,7 @@ bool ValueCleaner::move(std::vector<KeptValue> values) {
   for (KeptValue& value : values) {
     const auto reference = journal_reference_in(value.reference);
     if (!reference) continue;
-    auto stored =
-        read_kept_value(*to_.database.GetFileSystem(), to_.database.GetName(), *reference);
+    auto stored = to_.reader.read(*reference);
     // A damaged one stays where it is until its replica has got another.
     if (!stored || stored->size() != reference->value_bytes) continue;
     batch.put(value.key, *std::move(stored));
@@ -210,6 +208,7 @@ void ValueCleaner::give_back() {
   if (!leaving_.empty() && reads_.expired() && remove_lists(leaving_)) {
     for (const std::uint64_t number : std::exchange(leaving_, {})) to_.kept.release(number);
   }
+  to_.reader.close_files();
   remove_surplus();
 }
 

@@ -21,6 +21,7 @@
 #include "storage/rocksdb/committer.h"
 #include "storage/rocksdb/kept_files.h"
 #include "storage/rocksdb/kept_list.h"
+#include "storage/rocksdb/kept_reader.h"
 #include "storage/rocksdb/value_files.h"
 
 namespace grey::storage {
@@ -32,6 +33,7 @@ class ValueCleaner {
     ValueFiles& values;
     Committer& committer;
     KeptFiles& kept;
+    KeptReader& reader;
   };
   ValueCleaner(const Target& target, Duration interval);
   ~ValueCleaner();

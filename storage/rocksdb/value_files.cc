@@ -9,7 +9,6 @@
 #include "base/endian.h"
 #include "base/hash.h"
 #include "storage/rocksdb/file_part.h"
-#include "storage/rocksdb/kept_values.h"
 #include "storage/rocksdb/status.h"
 
 namespace grey::storage {
@@ -69,8 +68,9 @@ class ValueFiles::Era {
   std::shared_ptr<Era> next_;
 };
 
-ValueFiles::ValueFiles(rocksdb::DB& database)
+ValueFiles::ValueFiles(rocksdb::DB& database, KeptReader& kept)
     : database_(database),
+      kept_(kept),
       files_(database.GetEnv()->GetFileSystem()),
       spare_(std::make_shared<SpareFile>(files_, database.GetName() + std::string(spare_name))),
       era_(std::make_shared<Era>(spare_)) {}
@@ -147,7 +147,7 @@ Result<Bytes> ValueFiles::read(Bytes stored, std::size_t bytes_max) const {
     if (bytes_max < reference->value_bytes) {
       reference->value_bytes = std::min(reference->value_bytes, marked_head_bytes + bytes_max);
     }
-    auto kept = read_kept_value(*files_, database_.GetName(), *reference);
+    auto kept = kept_.read(*reference);
     if (!kept) return kept;
     stored = *std::move(kept);
   }

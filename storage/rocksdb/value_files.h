@@ -29,6 +29,7 @@
 #include "base/bytes.h"
 #include "base/error.h"
 #include "storage/engine.h"
+#include "storage/rocksdb/kept_reader.h"
 #include "storage/rocksdb/spare_file.h"
 #include "storage/rocksdb/stored_value.h"
 
@@ -41,7 +42,8 @@ class ValueFiles {
   /// While it is held, the files of all that could be read when it was taken are there.
   using Lease = std::shared_ptr<const Era>;
 
-  explicit ValueFiles(rocksdb::DB& database);
+  /// Both outlive it.
+  ValueFiles(rocksdb::DB& database, KeptReader& kept);
 
   /// Finds the files that are in use, and removes all others.
   Status open();
@@ -79,6 +81,7 @@ class ValueFiles {
                     const Pace& pace) const;
 
   rocksdb::DB& database_;
+  KeptReader& kept_;
   const std::shared_ptr<rocksdb::FileSystem> files_;
   const std::shared_ptr<SpareFile> spare_;
   std::uint64_t next_number_ = 1;  // write()'s

@@ -5,7 +5,11 @@
 #include <map>
 #include <thread>
 
+#include "storage/journal_format.h"
+#include "storage/rocksdb/aligned_memory.h"
+#include "storage/rocksdb/journal_files.h"
 #include "storage/rocksdb/kept_files.h"
+#include "storage/rocksdb/kept_reader.h"
 #include "tests/storage/rocksdb_fixture.h"
 
 namespace grey::storage {
@@ -32,6 +36,21 @@ class KeptValues : public RocksDbFixture {
     for (int i = 0; i < count; ++i) {
       ASSERT_TRUE(read("k" + std::to_string(i), snapshot) == value_of(i, version)) << i;
     }
+  }
+  /// Those of the journal that this process has open for reading, also removed ones.
+  std::vector<std::string> files_being_read() const {
+    namespace fs = std::filesystem;
+    std::vector<std::string> paths;
+    for (const auto& link : fs::directory_iterator("/proc/self/fd")) {
+      std::error_code closed;
+      const std::string path = fs::read_symlink(link, closed);
+      const fs::perms mode = fs::symlink_status(link, closed).permissions();
+      if (!closed && path.starts_with(path_) && path.contains(".journal") &&
+          (mode & fs::perms::owner_write) == fs::perms::none) {
+        paths.push_back(path);
+      }
+    }
+    return paths;
   }
   /// Goes on with small commits, as a node does, until the journal has only so many files.
   void await_files(std::size_t count_max) {
@@ -68,6 +87,8 @@ TEST_F(KeptValues, LookingLikeReferencesAreValues) {
        {reference, reference + Bytes(value_bytes, 'r'), Bytes(value_mark) + Bytes(5000, 'm')}) {
     change("a", value);
     EXPECT_TRUE(read("a") == value);
+    const Peeked peeked = peek({"a"}, 2 * value_bytes).at(0);
+    EXPECT_TRUE(!peeked.is_known || peeked.value == value);
     ASSERT_EQ(reopening(), ErrorCode::ok);
     EXPECT_TRUE(read("a") == value);
   }
@@ -186,6 +207,71 @@ TEST_F(KeptValues, AreScannedWhileTheyAreMoved) {
   }
 }
 
+TEST_F(KeptValues, ArePeekedAtByJobsAndNotByTheLoop) {
+  put_all(2, 0);
+  change("longer", Bytes(value_bytes + 1, 'l'));
+  const std::vector<Peeked> peeked = peek({"k1", "longer", "none", "k0"}, value_bytes);
+  EXPECT_TRUE(peeked[0].is_known && peeked[0].value == value_of(1, 0));
+  EXPECT_FALSE(peeked[1].is_known);
+  EXPECT_TRUE(peeked[2].is_known && !peeked[2].value);
+  EXPECT_TRUE(peeked[3].is_known && peeked[3].value == value_of(0, 0));
+  EXPECT_FALSE(engine_->peek(std::vector<Bytes>{"k0"}, value_bytes).at(0).is_known);
+}
+
+TEST_F(KeptValues, HaveSoManyFilesOpenAsIsAllowed) {
+  options_.value_check_interval = std::chrono::hours(1);
+  put_all(60, 0);
+  for (const std::size_t allowed : {0u, 1u, 5u}) {
+    options_.open_journal_files_max = allowed;
+    ASSERT_EQ(reopening(), ErrorCode::ok);
+    expect_all(60, 0);
+    expect_all(60, 0);
+    EXPECT_EQ(files_being_read().size(), allowed);
+  }
+  engine_.reset();
+  EXPECT_EQ(files_being_read(), std::vector<std::string>());
+}
+
+TEST_F(KeptValues, AreMissedWhenTheirFileIsRemovedBetweenReads) {
+  options_.value_check_interval = std::chrono::milliseconds(20);
+  put_all(60, 0);
+  ASSERT_EQ(reopening(), ErrorCode::ok);
+  expect_all(60, 0);
+  for (const std::string& list : files(".kept")) {
+    std::filesystem::remove(std::filesystem::path(list).replace_extension(".journal"));
+  }
+  while (read("k0") == value_of(0, 0)) std::this_thread::yield();
+  EXPECT_EQ(read("k0"), "");
+  while (!files_being_read().empty()) std::this_thread::yield();
+}
+
+// The journal writes past the kernel's cache, and they are read through it.
+TEST(KeptReader, ReadsWhatWasWrittenSinceAFileWasOpened) {
+  const TemporaryDirectory directory;
+  const auto files = rocksdb::FileSystem::Default();
+  const std::string folder = directory / ".", path = journal_path(folder, 1);
+  const Bytes first(8000, '1'), second(8000, '2');
+  const std::size_t bytes = stored_group_bytes(first.size());
+  ASSERT_TRUE(make_journal_file(*files, folder, path, bytes, NewBlocks::written).ok());
+  const auto write = [&](std::uint64_t group, ByteView data) {
+    const AlignedMemory blocks = allocate_aligned(bytes);
+    store_group({.number = group, .data = data}, 0, blocks.get());
+    std::unique_ptr<rocksdb::FSWritableFile> file;
+    ASSERT_TRUE(open_journal_file(*files, path, file).ok());
+    ASSERT_TRUE(file->PositionedAppend({blocks.get(), bytes}, 0, {}, nullptr).ok());
+    ASSERT_TRUE(file->Close({}, nullptr).ok());
+  };
+  KeptReader reader(files, folder, 1);
+  const auto read = [&](std::uint64_t group) {
+    return reader.read({1, group, content_place(0, 0), first.size()}).value();
+  };
+  write(1, first);
+  EXPECT_TRUE(read(1) == first);
+  write(2, second);
+  EXPECT_TRUE(read(2) == second);
+  EXPECT_EQ(read(1), "");
+}
+
 TEST_F(KeptValues, ADamagedSectorIsOneBadValue) {
   constexpr int count = 40;
   put_all(count, 0);
@@ -206,6 +292,7 @@ TEST_F(KeptValues, ADamagedSectorIsOneBadValue) {
     bad_one = i;
   }
   EXPECT_EQ(bad, 1);
+  EXPECT_FALSE(peek({"k" + std::to_string(bad_one)}, value_bytes).at(0).is_known);
   // Another replica has it, and all goes on.
   change("k" + std::to_string(bad_one), value_of(bad_one, 0));
   expect_all(count, 0);

@@ -74,12 +74,12 @@ class RocksDbFixture : public ::testing::Test {
     executor_.run_until([&] { return result.has_value(); });
     return *std::move(result);
   }
-  std::vector<Peeked> peek(const std::vector<Bytes>& keys) {
+  std::vector<Peeked> peek(const std::vector<Bytes>& keys, std::size_t value_bytes_max = 4000) {
     std::vector<Peeked> peeked;
     bool is_done = false;
     engine_->run(
         [&](BlockingReader& reader) {
-          peeked = reader.peek(keys, 4000);
+          peeked = reader.peek(keys, value_bytes_max);
           return Bytes();
         },
         [&](const Result<Bytes>&) { is_done = true; });
