@@ -185,7 +185,7 @@ void Replica::store(Entry& entry, const ReplicaRequest& request, ReplyCallback&&
       write_promise(entry);
       break;
     case AcceptorChange::key_record:
-      entry.value_left_out = false;
+      entry.value_left_out = LeftOut::no;
       if (const auto weight = scan_weight_of(entry.state.accepted.value.size());
           weight > 1 || !existed) {
         busy_.note_growth(request.range, weight);
@@ -400,9 +400,9 @@ void Replica::touch(Entry& entry) {
 
 void Replica::retire(Entry& entry) {
   const std::size_t size_before = size_of(entry);
-  if (entry.state.accepted.value.size() > options_.value_kept_bytes) {
+  if (const auto bytes = entry.state.accepted.value.size(); bytes > options_.value_kept_bytes) {
     entry.state.accepted.value = {};
-    entry.value_left_out = true;
+    entry.value_left_out = left_out(bytes);
   }
   const std::size_t size = size_of(entry);
   cached_bytes_ += size - size_before;

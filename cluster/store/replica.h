@@ -201,6 +201,9 @@ class Replica {
     ReplyCallback reply;
   };
   enum class Stored : std::uint8_t { no, yes, unknown };  // the last: the key was not read
+  /// Whether only the engine has the value. A small one may need no job, a medium one can share it.
+  enum class LeftOut : std::uint8_t { no, small, medium, large };
+  static LeftOut left_out(std::size_t value_bytes) noexcept;
   struct Entry {
     ByteView name() const noexcept { return key.packed; }
     /// Has the processor fetch what it points to.
@@ -220,9 +223,9 @@ class Replica {
     std::uint8_t calls_open = 0;
     Stored promise = Stored::no;    // a record of its own in the engine
     bool tombstone_stored = false;  // the engine has an entry that says that it is one
-    bool value_left_out = false;    // only the engine has it
-    bool is_old = false;            // it is in old_
-    bool asked_for = false;         // since evict() last looked at it
+    LeftOut value_left_out = LeftOut::no;
+    bool is_old = false;     // it is in old_
+    bool asked_for = false;  // since evict() last looked at it
     KeyState state;
     Digest digest;  // of the accepted record
     std::list<Entry>::iterator place;
@@ -234,12 +237,15 @@ class Replica {
   Entry& entry_for(const ReplicaRequest& request);
   bool may_stay_unread(const ReplicaRequest& request);
   void load(Entry& entry);
+  void load_value(Entry& entry);
+  void load_with_others(const KeyName& key, StoredKey::Part part);
   void load_wanted();
   void load_by_job(std::vector<StoredKey> wanted);
   void take_all_read(std::span<StoredKey> keys, ByteView read);
-  void load_alone(const KeyName& key);
-  void load_value(Entry& entry);
+  void load_alone(const KeyName& key, StoredKey::Part part);
   void take_loaded(StoredKey& stored);
+  static void take_state(Entry& entry, StoredKey& stored);
+  static void take_value(Entry& entry, StoredKey& stored);
   void on_loaded(ByteView packed);
   void serve_waiting(ByteView packed);
   void keep_waiting(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);

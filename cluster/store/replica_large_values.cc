@@ -80,45 +80,15 @@ void Replica::end_large_write(std::uint64_t number) {
 }
 
 bool Replica::needs_value(const Entry& entry, const ReplicaRequest& request) {
-  return entry.value_left_out && entry.load_error == ErrorCode::ok && wants_value(request);
+  return entry.value_left_out != LeftOut::no && entry.load_error == ErrorCode::ok &&
+         wants_value(request);
 }
 
 // It would drive thousands of others out of the cache.
 void Replica::leave_out_value(Entry& entry) {
   if (!is_large(entry.state.accepted.value.size())) return;
   entry.state.accepted.value = {};
-  entry.value_left_out = true;
-}
-
-void Replica::load_value(Entry& entry) {
-  ++entry.calls_open;
-  // Checked where it is read: 64 MiB would keep everybody else waiting here.
-  auto value = std::make_shared<SharedBytes>();
-  engine_.run(
-      [name = entry.key, value](storage::BlockingReader& reader) -> Result<Bytes> {
-        auto stored = reader.get(record_storage_key(name));
-        if (!stored) return std::unexpected(std::move(stored.error()));
-        if (!*stored) return fail(ErrorCode::storage_corrupt, "a value has vanished");
-        const SharedBytes whole(**std::move(stored));
-        auto opened = open_stored(name, whole.view(), whole);
-        if (!opened) return std::unexpected(std::move(opened.error()));
-        *value = std::move(opened->record.value);
-        return Bytes();
-      },
-      [this, alive = std::weak_ptr(alive_), packed = entry.key.packed, value](Result<Bytes> read) {
-        if (alive.expired()) return;
-        Entry& loading = entries_.at(packed);
-        const std::size_t size_before = size_of(loading);
-        if (read) {
-          loading.state.accepted.value = std::move(*value);
-          loading.value_left_out = false;
-        } else {
-          loading.load_error = read.error().code;
-        }
-        cached_bytes_ += size_of(loading) - size_before;
-        --loading.calls_open;
-        on_loaded(packed);
-      });
+  entry.value_left_out = LeftOut::large;
 }
 
 }  // namespace grey::cluster

@@ -1,7 +1,7 @@
-// Keys that are not in memory: from the engine to the requests that wait for them. Those that a
-// turn of the loop asks for share a job, since a job, and the way into the engine's files, cost
-// more than a small record. What is large or out of the ordinary gets one of its own afterwards.
-// A few need none where the engine has them in its own memory (ADR 0036).
+// Keys and values that are not in memory: from the engine to the requests that wait for them. Those
+// that a turn of the loop asks for share a job, since a job, and the way into the engine's files,
+// cost more than a small record. What is large or out of the ordinary gets one of its own
+// afterwards. A few need none where the engine has them in its own memory (ADR 0036).
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -15,6 +15,9 @@ static constexpr std::size_t loaded_together_max = 16;
 // Waking a thread, and being woken by it, takes longer than to look for so few. More are worth
 // another processor's while, and would hold up the loop.
 static constexpr std::size_t looked_for_at_once_max = 4;
+// While so few wait, a value that needs a job has its own at once. To gather them would leave the
+// engine's threads idle, and the device with one read at a time.
+static constexpr std::size_t loaded_singly_max = 4;
 
 // The key then passes for a new one, so the request has to be sure to replace its state. A promise
 // record that it may have stays, below the accepted one.
@@ -30,8 +33,26 @@ bool Replica::may_stay_unread(const ReplicaRequest& request) {
 
 void Replica::load(Entry& entry) {
   entry.calls_open = 1;  // so it is not evicted
+  load_with_others(entry.key, StoredKey::Part::state);
+}
+
+Replica::LeftOut Replica::left_out(std::size_t value_bytes) noexcept {
+  if (value_bytes < StoredKey::cached_bytes_max) return LeftOut::small;
+  return value_bytes <= StoredKey::shared_job_value_bytes_max ? LeftOut::medium : LeftOut::large;
+}
+
+void Replica::load_value(Entry& entry) {
+  ++entry.calls_open;
+  if (entry.value_left_out == LeftOut::large ||
+      (entry.value_left_out == LeftOut::medium && loading_ <= loaded_singly_max)) {
+    return load_alone(entry.key, StoredKey::Part::value);
+  }
+  load_with_others(entry.key, StoredKey::Part::value);
+}
+
+void Replica::load_with_others(const KeyName& key, StoredKey::Part part) {
   wanted_.reserve(loaded_together_max);
-  wanted_.emplace_back(entry.key);
+  wanted_.emplace_back(key, part);
   if (wanted_.size() == loaded_together_max) return load_by_job(std::exchange(wanted_, {}));
   if (wanted_.size() > 1) return;
   // What asks other replicas for the same key leaves first, so that they look at the same time.
@@ -46,14 +67,14 @@ void Replica::load_wanted() {
   const Bytes read = StoredKey::read_cached(engine_, keys, options_.large_value_bytes);
   std::vector<StoredKey> others;
   for (const StoredKey& key : keys) {
-    if (!key.read_bytes) others.emplace_back(key.name);
+    if (!key.read_bytes) others.emplace_back(key.name, key.part);
   }
   if (!others.empty()) load_by_job(std::move(others));
   take_all_read(keys, read);
 }
 
 void Replica::load_by_job(std::vector<StoredKey> wanted) {
-  if (wanted.size() == 1) return load_alone(wanted.front().name);
+  if (wanted.size() == 1) return load_alone(wanted.front().name, wanted.front().part);
   auto keys = std::make_shared<std::vector<StoredKey>>(std::move(wanted));
   engine_.run(
       [keys, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
@@ -62,7 +83,7 @@ void Replica::load_by_job(std::vector<StoredKey> wanted) {
       [this, alive = std::weak_ptr(alive_), keys](const Result<Bytes>& read) {
         if (alive.expired() || failed_) return;
         for (const StoredKey& key : *keys) {
-          if (!read || !key.read_bytes) load_alone(key.name);
+          if (!read || !key.read_bytes) load_alone(key.name, key.part);
         }
         if (read) take_all_read(*keys, *read);
       });
@@ -79,9 +100,10 @@ void Replica::take_all_read(std::span<StoredKey> keys, ByteView read) {
   }
 }
 
-void Replica::load_alone(const KeyName& key) {
-  auto stored = std::make_shared<StoredKey>(key);
+void Replica::load_alone(const KeyName& key, StoredKey::Part part) {
+  auto stored = std::make_shared<StoredKey>(key, part);
   const bool is_value_wanted =
+      part == StoredKey::Part::value ||
       std::ranges::any_of(lines_.at(key.packed), wants_value, &Waiting::request);
   engine_.run(
       [stored, is_value_wanted,
@@ -103,14 +125,29 @@ void Replica::take_loaded(StoredKey& stored) {
   Entry& entry = entries_.at(stored.name.packed);
   cached_bytes_ -= size_of(entry);
   entry.load_error = stored.error;
-  entry.state = {stored.promised.value_or(Ballot()), std::move(stored.accepted.record)};
-  entry.digest = stored.accepted.digest;
-  entry.value_left_out = stored.value_left_out;
-  entry.promise = stored.promised ? Stored::yes : Stored::no;
-  entry.tombstone_stored = entry.state.accepted.kind == RecordKind::tombstone;
-  entry.calls_open = 0;
+  (stored.part == StoredKey::Part::state ? take_state : take_value)(entry, stored);
+  --entry.calls_open;
   cached_bytes_ += size_of(entry);
   on_loaded(stored.name.packed);
+}
+
+void Replica::take_state(Entry& entry, StoredKey& stored) {
+  entry.state = {stored.promised.value_or(Ballot()), std::move(stored.accepted.record)};
+  entry.digest = stored.accepted.digest;
+  entry.value_left_out = stored.value_left_out ? LeftOut::large : LeftOut::no;
+  entry.promise = stored.promised ? Stored::yes : Stored::no;
+  entry.tombstone_stored = entry.state.accepted.kind == RecordKind::tombstone;
+}
+
+void Replica::take_value(Entry& entry, StoredKey& stored) {
+  if (stored.error != ErrorCode::ok) return;
+  // No record, or a sound one of another time: either way the disk has lost what was accepted.
+  if (stored.accepted.record.ballot != entry.state.accepted.ballot) {
+    entry.load_error = ErrorCode::storage_corrupt;
+    return;
+  }
+  entry.state.accepted.value = std::move(stored.accepted.record.value);
+  entry.value_left_out = LeftOut::no;
 }
 
 void Replica::on_loaded(ByteView packed) {

@@ -1,4 +1,4 @@
-// Keys that are not in memory, asked for alone and with others.
+// Keys and values that are not in memory, asked for alone and with others.
 #include "cluster/store/testing/replica_fixture.h"
 
 namespace grey::cluster::testing {
@@ -13,6 +13,30 @@ class ReplicaLoading : public ReplicaTest, public ::testing::WithParamInterface<
     batch.put(key, std::move(value));
     engine_->commit(std::move(batch), storage::Durability::sync, [](const Status&) {});
     run();
+  }
+  /// The replica has the states of keys "0", "1"… in memory, and not their values.
+  void leave_out(std::size_t keys, std::size_t value_bytes) {
+    options_.cache_bytes_max = 1u << 20;
+    boot();
+    for (std::size_t i = 0; i < keys; ++i) {
+      answer(accept(std::to_string(i), at(1), value_of(i, value_bytes)));
+    }
+    // More than the cache holds, and too few to crowd out states.
+    for (int i = 0; i < 12; ++i)
+      answer(accept("other" + std::to_string(i), at(1), Bytes(99'999, 'o')));
+  }
+  static Bytes value_of(std::size_t key, std::size_t bytes) {
+    return Bytes(bytes, static_cast<char>('a' + key));
+  }
+  /// Reads the keys from `first` on, all in one turn.
+  std::uint64_t jobs_to_read(std::size_t first, std::size_t keys, std::size_t value_bytes) {
+    const std::uint64_t before = disk_.counters().reads;
+    std::vector<Question> asked;
+    for (std::size_t i = 0; i < keys; ++i) asked.push_back(read(std::to_string(first + i)));
+    for (std::size_t i = 0; i < keys; ++i) {
+      EXPECT_TRUE(answer(asked[i]).record.value.view() == value_of(first + i, value_bytes)) << i;
+    }
+    return disk_.counters().reads - before;
   }
 };
 
@@ -75,6 +99,101 @@ TEST_P(ReplicaLoading, AFewKeysNeedNoJobIfTheEngineHasThemInMemory) {
   EXPECT_EQ(jobs_for(1), GetParam() ? 0u : 1u);
   EXPECT_EQ(jobs_for(4), GetParam() ? 0u : 1u);
   EXPECT_EQ(jobs_for(5), 1u);
+}
+
+TEST_P(ReplicaLoading, AFewValuesNeedNoJobEither) {
+  leave_out(25, 1000);
+  const std::uint64_t misses = replica_->counters().cache_misses;
+  EXPECT_EQ(jobs_to_read(0, 1, 1000), GetParam() ? 0u : 1u);
+  EXPECT_EQ(jobs_to_read(1, 4, 1000), GetParam() ? 0u : 1u);
+  EXPECT_EQ(jobs_to_read(5, 20, 1000), GetParam() ? 1u : 2u);
+  EXPECT_EQ(replica_->counters().cache_misses, misses) << "no state was read";
+}
+
+TEST_P(ReplicaLoading, ValuesOfSomeSizeShareAJob) {
+  constexpr std::size_t bytes = StoredKey::shared_job_value_bytes_max;
+  leave_out(12, bytes);
+  EXPECT_EQ(jobs_to_read(0, 1, bytes), 1u) << "it is not for the loop";
+  EXPECT_EQ(jobs_to_read(1, 11, bytes), 4u + 1) << "the first few wait for nobody";
+  reboot();
+  run();
+  EXPECT_EQ(jobs_to_read(0, 8, bytes), 1u) << "with their states";
+}
+
+TEST_P(ReplicaLoading, LargerValuesHaveAJobEach) {
+  constexpr std::size_t bytes = StoredKey::shared_job_value_bytes_max + 1;
+  leave_out(8, bytes);
+  EXPECT_EQ(jobs_to_read(0, 8, bytes), 8u);
+}
+
+TEST_P(ReplicaLoading, ValuesAndStatesThatAreLoadedTogetherGetWhatIsTheirOwn) {
+  for (const std::size_t pairs : {1u, 2u, 11u}) {
+    shut_down();
+    boot();
+    for (std::size_t i = 0; i < pairs; ++i) {
+      answer(accept("cold" + std::to_string(i), at(1), value_of(i, 7)));
+      answer(prepare("cold" + std::to_string(i), at(2 + i)));
+    }
+    shut_down();
+    leave_out(pairs, 1000);
+    std::vector<Question> values, states;
+    for (std::size_t i = 0; i < pairs; ++i) {
+      values.push_back(read(std::to_string(i)));
+      states.push_back(read("cold" + std::to_string(i)));
+    }
+    for (std::size_t i = 0; i < pairs; ++i) {
+      EXPECT_EQ(answer(values[i]).record.value.view(), value_of(i, 1000));
+      EXPECT_EQ(answer(states[i]).record.value.view(), value_of(i, 7));
+      EXPECT_EQ(answer(states[i]).key_promise, at(2 + i));
+    }
+  }
+}
+
+// The engine does not have that promise yet.
+TEST_P(ReplicaLoading, AValueThatComesLeavesTheStateAsItIs) {
+  leave_out(1, 1000);
+  disk_.options().sync_latency_min = disk_.options().sync_latency_max = milliseconds(50);
+  ask("0", PrepareRequest{.ballot = at(5), .want_value = false});
+  const Question asked = read("0");
+  const Question late = accept("0", at(4));
+  EXPECT_EQ(answer(asked).record.value.view(), value_of(0, 1000));
+  EXPECT_EQ(answer(asked).key_promise, at(5));
+  EXPECT_FALSE(answer(late).granted);
+}
+
+TEST_P(ReplicaLoading, AValueIsOnlyTakenFromTheRecordThatWasAccepted) {
+  enum Fault : std::uint8_t { none, gone, empty, damaged, older, faults };
+  for (const bool together : {false, true}) {
+    shut_down();
+    boot();
+    storage::WriteBatch clean;
+    for (int i = 0; i < faults; ++i) clean.remove(record_storage_key(name_of(std::to_string(i))));
+    engine_->commit(std::move(clean), storage::Durability::sync, [](const Status&) {});
+    run();
+    shut_down();
+    leave_out(faults, 1000);
+    const auto key_of = [](Fault fault) {
+      return record_storage_key(name_of(std::to_string(fault)));
+    };
+    storage::WriteBatch batch;
+    Bytes scratch;
+    batch.remove(key_of(gone));
+    batch.put(key_of(empty), Bytes());
+    batch.put(key_of(damaged), Bytes(1000, 'x'));
+    put_sealed(batch, name_of(std::to_string(older)), key_of(older), value_at(at(1, 0), "older"),
+               scratch);
+    engine_->commit(std::move(batch), storage::Durability::sync, [](const Status&) {});
+    run();
+    std::vector<Question> asked;
+    for (int i = 0; i < faults; ++i) {
+      asked.push_back(read(std::to_string(i)));
+      if (!together) run();
+    }
+    EXPECT_EQ(answer(asked[none]).record.value.view(), value_of(none, 1000));
+    for (int i = gone; i < faults; ++i) {
+      EXPECT_EQ(answer(asked[i]).error, ErrorCode::storage_corrupt) << i;
+    }
+  }
 }
 
 TEST_P(ReplicaLoading, WhoIsAnsweredFirstMayEndTheReplica) {

@@ -187,7 +187,7 @@ void Replica::erase(Entry& entry, RangeToken range) {
   leaves_.doubt(range, entry.key.token);
   entry.state = {};
   entry.digest = {};
-  entry.value_left_out = false;
+  entry.value_left_out = LeftOut::no;
   entry.promise = Stored::no;
   open_batch_.remove(record_storage_key(entry.key));
   remove_name(entry.key);

@@ -13,7 +13,8 @@ Replica::Entry* Replica::entry_at_hand(const RangeState& range, ByteView key,
   if (entry == nullptr) return nullptr;
   // Rules 16 and 17.
   const bool has_vote = entry->load_error == ErrorCode::ok && range.memory == RangeMemory::whole;
-  const bool is_there = entry->calls_open == 0 && !(wants_value && entry->value_left_out);
+  const bool is_there =
+      entry->calls_open == 0 && (!wants_value || entry->value_left_out == LeftOut::no);
   return has_vote && is_there ? entry : nullptr;
 }
 

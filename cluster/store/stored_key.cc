@@ -1,14 +1,15 @@
 #include "cluster/store/stored_key.h"
 
+#include <algorithm>
+
 #include "cluster/register/record_codec.h"
 
 namespace grey::cluster {
 
 namespace {
 
-std::size_t small_bytes_max(std::size_t large_bytes) {
-  return std::min<std::size_t>(4096, large_bytes - 1);
-}
+constexpr std::size_t shared_job_bytes_max =
+    storage::record_frame_bytes + record_head_bytes_max + StoredKey::shared_job_value_bytes_max;
 
 // The record first: where a look fails, it mostly fails there, and need not go on.
 std::vector<Bytes> engine_keys_of(std::span<const StoredKey> keys) {
@@ -16,7 +17,7 @@ std::vector<Bytes> engine_keys_of(std::span<const StoredKey> keys) {
   wanted.reserve(2 * keys.size());
   for (const StoredKey& key : keys) {
     wanted.push_back(record_storage_key(key.name));
-    wanted.push_back(promise_storage_key(key.name));
+    if (key.part == StoredKey::Part::state) wanted.push_back(promise_storage_key(key.name));
   }
   return wanted;
 }
@@ -24,15 +25,14 @@ std::vector<Bytes> engine_keys_of(std::span<const StoredKey> keys) {
 }  // namespace
 
 Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes, bool wants_value) {
-  read_promise(reader);
+  if (part == Part::state) read_promise(reader);
   auto stored = reader.get(record_storage_key(name));
   if (!stored) note(stored.error());
   if (!stored || !*stored) return {};
   // Nothing at all is what is left of a value whose file is gone: that is no absent record.
   if ((*stored)->empty()) note({ErrorCode::storage_corrupt, {}});
-  if ((*stored)->size() < large_bytes) return **std::move(stored);
-  const SharedBytes whole(**std::move(stored));
-  open(whole.view(), whole);
+  if (part == Part::state && (*stored)->size() < large_bytes) return **std::move(stored);
+  keep(**std::move(stored));
   if (!wants_value) value_left_out = !std::exchange(accepted.record.value, {}).empty();
   return {};
 }
@@ -40,27 +40,42 @@ Bytes StoredKey::read(storage::BlockingReader& reader, std::size_t large_bytes, 
 Bytes StoredKey::read_small(storage::BlockingReader& reader, std::span<StoredKey> keys,
                             std::size_t large_bytes) {
   const std::vector<Bytes> wanted = engine_keys_of(keys);
-  return take_peeked(keys, wanted, reader.peek(wanted, small_bytes_max(large_bytes)));
+  auto peeked = reader.peek(wanted, std::min(shared_job_bytes_max, large_bytes - 1));
+  return take_peeked(keys, wanted, peeked);
 }
 
 Bytes StoredKey::read_cached(storage::Engine& engine, std::span<StoredKey> keys,
                              std::size_t large_bytes) {
   const std::vector<Bytes> wanted = engine_keys_of(keys);
-  return take_peeked(keys, wanted, engine.peek(wanted, small_bytes_max(large_bytes)));
+  auto peeked = engine.peek(wanted, std::min(cached_bytes_max, large_bytes - 1));
+  return take_peeked(keys, wanted, peeked);
 }
 
 Bytes StoredKey::take_peeked(std::span<StoredKey> keys, std::span<const Bytes> wanted,
-                             std::span<const storage::Peeked> peeked) {
+                             std::span<storage::Peeked> peeked) {
   Bytes records;
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    const storage::Peeked& record = peeked[2 * i];
-    const storage::Peeked& promise = peeked[2 * i + 1];
-    if (!promise.is_known || !record.is_known || record.value == "") continue;
-    if (promise.value) keys[i].take_promise(wanted[2 * i + 1], *promise.value);
-    keys[i].read_bytes = record.value ? record.value->size() : 0;
-    if (record.value) records += *record.value;
+  std::size_t next = 0;
+  for (StoredKey& key : keys) {
+    storage::Peeked& record = peeked[next++];
+    const storage::Peeked* const promise = key.part == Part::state ? &peeked[next++] : nullptr;
+    if (!record.is_known || record.value == "" || (promise && !promise->is_known)) continue;
+    if (promise && promise->value) key.take_promise(wanted[next - 1], *promise->value);
+    key.read_bytes = 0;
+    if (!record.value) continue;
+    if (key.part == Part::value) {
+      key.keep(*std::move(record.value));
+      continue;
+    }
+    key.read_bytes = record.value->size();
+    if (records.empty()) records.reserve(keys.size() * *key.read_bytes);  // mostly they are alike
+    records += *record.value;
   }
   return records;
+}
+
+void StoredKey::keep(Bytes record) {
+  const SharedBytes whole(std::move(record));
+  open(whole.view(), whole);
 }
 
 void StoredKey::open(ByteView read, const SharedBytes& whole) {
