@@ -70,6 +70,14 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
     p->remove_share *= 0.1 * random.unit();
     return p;
   }
+  if (kind == "evicting") {
+    // Room for the states of two to six keys, half of them without values.
+    auto p = one_of({"hostile", "purge", "memory", "home", "wide"});
+    p->is_evicting = true;
+    p->cache_bytes_max = random.between(1100, 3000);
+    p->keys = random.between(4, 10);
+    return p;
+  }
   if (kind == "leaves") {
     auto p = one_of({"hostile", "purge", "memory", "wide", "busy"});
     p->leaf_rest_period = random.between(Duration(milliseconds(1)), Duration(milliseconds(100)));

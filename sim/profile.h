@@ -73,6 +73,7 @@ struct Profile {
   /// flipped bit somewhere.
   double disk_fault_share = 0;
   std::size_t cache_bytes_max = 64u << 20;
+  bool is_evicting = false;   // the cache keeps states without their values, however small
   bool is_soon_busy = false;  // one write makes a range so (cluster/store/busy_ranges.h)
   /// Until leaves go back to the disk; zero: as in the product, which is longer than most runs.
   Duration leaf_rest_period{};
@@ -103,8 +104,8 @@ struct Profile {
   /// what is on their disks, again and again; "home": homes that lose their
   /// promises; "wide": five to nine nodes and every kind of fault; "busy": replicas accept without
   /// reading; "cramped": writes wait for room; "swamped": replicas refuse; "forgetful": homes drop
-  /// their marks; "leaves": those go to the disk and off it all the time, and may have many keys.
-  /// Empty for an unknown kind.
+  /// their marks; "evicting": replicas keep states without values; "leaves": those go to the disk
+  /// and off it all the time, and may have many keys. Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

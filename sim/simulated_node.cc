@@ -79,6 +79,7 @@ void SimulatedNode::boot() {
   options.coordinator.bugs = bugs_;
   options.replica.epoch = ring_.topology().epoch;
   options.replica.cache_bytes_max = profile_.cache_bytes_max;
+  if (profile_.is_evicting) options.replica.value_kept_bytes = 0;
   // Where the cache holds next to nothing, some nodes write every value on the way of large ones.
   if (profile_.cache_bytes_max < 1024 && id_ % 2 == 1 && !profile_.is_soon_busy) {
     options.replica.large_value_bytes = 1;

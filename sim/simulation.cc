@@ -285,10 +285,11 @@ Result<RunReport> run_simulation(const RunOptions& options) {
   Random random(options.seed);
   auto profile = Profile::draw(options.profile, random);
   if (!profile) {
-    return fail(ErrorCode::usage,
-                "unknown profile '" + options.profile +
-                    "'; there are calm, hostile, contention, expiry, repair, "
-                    "purge, memory, home, wide, busy, cramped, swamped, forgetful and leaves");
+    return fail(
+        ErrorCode::usage,
+        "unknown profile '" + options.profile +
+            "'; there are calm, hostile, contention, expiry, repair, "
+            "purge, memory, home, wide, busy, cramped, swamped, forgetful, evicting and leaves");
   }
   options.reduction.apply(*profile);
   return Run(options, *std::move(profile), random).run();

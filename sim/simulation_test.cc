@@ -55,6 +55,7 @@ std::vector<Block> blocks() {
     out.push_back({"cramped", i, seeds_per_block / 5});
     out.push_back({"swamped", i, seeds_per_block / 5});
     out.push_back({"forgetful", i, seeds_per_block / 5});
+    out.push_back({"evicting", i, seeds_per_block / 5});
   }
   for (std::uint64_t i = 0; i < 4; ++i) out.push_back({"leaves", i, seeds_per_block / 10});
   out.push_back({"calm", 0});
