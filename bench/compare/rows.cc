@@ -138,6 +138,22 @@ void add_crowd_rows(std::vector<RowPlan>& rows) {
                   true});
 }
 
+// A node has the states of all keys at hand, and not all values. Of 1 KiB that takes --keys 60000.
+void add_evicted_value_rows(std::vector<RowPlan>& rows) {
+  for (const std::size_t size_kib : {1u, 16u}) {
+    for (const int clients : {50, 1}) {
+      const std::string size = std::to_string(size_kib);
+      rows.push_back({"get-" + size + (clients == 1 ? "k-one" : "k"),
+                      "linearizable get of " + size + " KiB, {keys} keys, " +
+                          (clients == 1 ? "1 client" : "50 clients"),
+                      shape(Operation::get, clients, 1, size_kib * kib),
+                      {"grey", "etcd"},
+                      {},
+                      true});
+    }
+  }
+}
+
 // As a service does it: all of its requests go through one client.
 void add_shared_client_rows(std::vector<RowPlan>& rows) {
   rows.push_back({"put-shared",
@@ -270,6 +286,7 @@ const std::vector<RowPlan>& row_plans() {
     std::vector<RowPlan> rows;
     add_store_rows(rows);
     add_crowd_rows(rows);
+    add_evicted_value_rows(rows);
     add_shared_client_rows(rows);
     add_fallback_rows(rows);
     add_wire_rows(rows);
