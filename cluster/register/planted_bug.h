@@ -63,6 +63,7 @@ enum class PlantedBug : std::uint8_t {
   resolve_on_agreement,
   // 16 and 17: lost memory
   faulty_record_is_absent,
+  mending_erases_new_votes,
   votes_while_recovering,
   recovers_without_copying,
   recovers_from_one_replica,

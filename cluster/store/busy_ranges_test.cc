@@ -312,7 +312,7 @@ TEST_F(BusyRangesTest, SoDoesOneThatWasFaultyAndThatNoOtherReplicaHad) {
   const Bytes in_index = index_storage_key(name_of("key 99"));
   write(100);
   ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name_of("key 99")), random_));
-  answer(ask("key 99", RestoreRequest{}));
+  answer(mend("key 99", {}));
   ASSERT_FALSE(stored(in_index));
   write(100);
   ASSERT_TRUE(is_busy());

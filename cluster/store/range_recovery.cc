@@ -34,7 +34,7 @@ Record removal_at(const Ballot& floor) {
 }  // namespace
 
 RangeRecovery::RangeRecovery(StoreNode& store, RecoveryPeers& peers, transport::Executor& executor,
-                             storage::Engine& engine, RangeToken range, std::optional<Span> part,
+                             storage::Engine& engine, RangeToken range, std::optional<Token> part,
                              RecoveryCounters& counters, PlantedBugs bugs)
     : store_(store),
       peers_(peers),
@@ -51,7 +51,7 @@ RangeRecovery::RangeRecovery(StoreNode& store, RecoveryPeers& peers, transport::
   // The work of sending the records is shared.
   if (!others_.empty()) std::ranges::rotate(others_, others_.begin() + id % others_.size());
   if (part_) {
-    spans_.push_back({*part_, {}, {}});
+    spans_.push_back({{*part_, *part_}, {}, {}});
   } else {
     for (const Span& span : spans_of(store_.ring().arc_of(id))) spans_.push_back({span, {}, {}});
   }
@@ -76,6 +76,11 @@ void RangeRecovery::start(Done done) {
   if (others_.empty()) {
     return finish(Failure{{ErrorCode::no_quorum, "no other node has a replica of the range"}, 0});
   }
+  if (part_ && store_.replica().memory_of(range_) != RangeMemory::whole) {
+    return finish(Failure{{ErrorCode::cancelled, "a faulty key waits for its range"}, 0});
+  }
+  // The fence makes up only for the votes that were given before the rounds were asked for.
+  if (part_) begin_mending(*part_);
   ask_for_rounds();
 }
 
@@ -143,12 +148,31 @@ void RangeRecovery::next_page() {
       },
       guarded([this, own](const Result<Bytes>& read) {
         if (!read) return finish(Failure{read.error(), 0});
-        if (own->stopped_at) page_ = page_.until(*own->stopped_at);
-        known_ = std::move(own->known);
-        faulty_ = std::move(own->faulty);
-        answers_.clear();
+        take_own(std::move(*own));
         ask_for_copies(0);
       }));
+}
+
+void RangeRecovery::take_own(OwnPage own) {
+  if (own.stopped_at) page_ = page_.until(*own.stopped_at);
+  known_ = std::move(own.known);
+  faulty_ = std::move(own.faulty);
+  answers_.clear();
+  if (!part_) {
+    for (const KeyName& key : faulty_) begin_mending(key.token);
+  }
+  // Nobody sends what it claims to have, and a sound record goes with a faulty promise.
+  std::erase_if(known_,
+                [this](const KnownRecord& known) { return mending_.contains(known.key.token); });
+}
+
+void RangeRecovery::begin_mending(Token token) {
+  mending_.insert(token);
+  store_.replica().begin_mending(token);
+}
+
+void RangeRecovery::end_mending() {
+  for (const Token token : std::exchange(mending_, {})) store_.replica().end_mending(token);
 }
 
 // One after the other: each is told what the ones before have sent.
@@ -269,12 +293,16 @@ void RangeRecovery::restore(const KeyName& key, Record record) {
                                    }));
           return;
         }
+        if (reply.error == ErrorCode::storage_corrupt) {
+          return finish(Failure{{reply.error, "a key has changed while it was copied"}, 0});
+        }
         if (reply.error != ErrorCode::ok) return finish(Failure{{reply.error, "storing it"}, 0});
         if (--awaited_ == 0) end_page();
       }));
 }
 
 void RangeRecovery::end_page() {
+  if (!part_) end_mending();
   const RecordSpan whole = spans_.front();
   spans_.pop_front();
   if (!(page_ == whole)) spans_.push_front(whole.behind({page_.tokens.last, page_.up_to}));

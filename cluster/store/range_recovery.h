@@ -20,6 +20,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_set>
 #include <vector>
 
@@ -60,11 +61,14 @@ class RangeRecovery {
   /// No failure: it is over. Called at the end of a step, from no method of this.
   using Done = std::move_only_function<void(std::optional<Failure>)>;
 
-  /// `part`: only the faulty keys with these tokens; the range keeps its vote on all others. None:
+  /// `part`: only the faulty keys with this token; the range keeps its vote on all others. None:
   /// the range has been forgotten (Replica::forget()) durably. All else outlives the recovery.
   RangeRecovery(StoreNode& store, RecoveryPeers& peers, transport::Executor& executor,
-                storage::Engine& engine, RangeToken range, std::optional<Span> part,
+                storage::Engine& engine, RangeToken range, std::optional<Token> part,
                 RecoveryCounters& counters, PlantedBugs bugs);
+  ~RangeRecovery() { end_mending(); }
+  RangeRecovery(const RangeRecovery&) = delete;
+  RangeRecovery& operator=(const RangeRecovery&) = delete;
 
   void start(Done done);
 
@@ -88,6 +92,9 @@ class RangeRecovery {
   void ask_for_rounds();
   void make_fence();
   void next_page();
+  void take_own(OwnPage own);
+  void begin_mending(Token token);
+  void end_mending();
   void ask_for_copies(std::size_t peer);
   void shorten_page();
   void open_answer(std::size_t peer, SharedBytes body);
@@ -108,7 +115,7 @@ class RangeRecovery {
   transport::Executor& executor_;
   storage::Engine& engine_;
   const RangeToken range_;
-  const std::optional<Span> part_;
+  const std::optional<Token> part_;
   RecoveryCounters& counters_;
   [[no_unique_address]] PlantedBugs bugs_;
   std::vector<NodeId> others_;  // replicas; who is asked first gives most of the records
@@ -127,6 +134,7 @@ class RangeRecovery {
   RecordSpan page_;
   std::vector<KnownRecord> known_;
   std::vector<KeyName> faulty_;  // nobody has sent them yet
+  std::set<Token> mending_;      // keys that may be erased; `known_` has no own record of them
   std::vector<OpenedCopy> copied_;
   std::vector<Answer> answers_;  // of `others_`, in their order
 

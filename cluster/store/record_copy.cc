@@ -63,15 +63,6 @@ Result<OwnPage> list_own(storage::BlockingReader& reader, const RecordSpan& span
                   return true;
                 });
   if (!promises) return std::unexpected(promises.error());
-  // Whatever is not mended goes, so a key's sound record is asked for if its promise is not sound.
-  for (const KeyName& key : page.faulty) {
-    const auto record = reader.get(record_storage_key(key));
-    if (!record) return std::unexpected(record.error());
-    if (*record && (*record)->size() >= storage::record_frame_bytes) {
-      const RecordMark mark = mark_of(**record);
-      std::erase_if(page.known, [mark](const KnownRecord& own) { return own.mark == mark; });
-    }
-  }
   return page;
 }
 

@@ -24,7 +24,7 @@ Recoveries::Recoveries(StoreNode& store, RecoveryPeers& peers, transport::Execut
       say_(std::move(say)),
       options_(options) {
   store_.replica().tell_of_faults(
-      [this](RangeToken range, Token token) { recover_keys(range, {token, token}); });
+      [this](RangeToken range, Token token) { recover_keys(range, token); });
 }
 
 void Recoveries::shut_down() {
@@ -59,10 +59,10 @@ void Recoveries::forget(RangeToken range) {
   });
 }
 
-void Recoveries::recover_keys(RangeToken range, const Span& tokens) {
+void Recoveries::recover_keys(RangeToken range, Token token) {
   // It comes back with the range.
   if (store_.replica().memory_of(range) != RangeMemory::whole) return;
-  if (waiting_.size() < keys_waiting_max) add({range, tokens});
+  if (waiting_.size() < keys_waiting_max) add({range, token});
 }
 
 void Recoveries::add(const Loss& loss) {

@@ -11,8 +11,8 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "cluster/store/range_recovery.h"
@@ -52,9 +52,9 @@ class Recoveries {
   /// Any record may be gone or older than it was. No range gives a vote from here on, and each has
   /// it back once everything is there again.
   void recover_all(const std::string& reason);
-  /// Records or promises of keys with these tokens are there and cannot be read: they have no vote
+  /// Records or promises of keys with this token are there and cannot be read: they have no vote
   /// anyway. The range keeps its vote on all other keys.
-  void recover_keys(RangeToken range, const Span& tokens);
+  void recover_keys(RangeToken range, Token token);
   /// Drops what is under way; the links may go after this.
   void shut_down();
 
@@ -65,13 +65,8 @@ class Recoveries {
   /// A range, or keys of one.
   struct Loss {
     RangeToken range = 0;
-    std::optional<Span> part;
-    friend bool operator<(const Loss& a, const Loss& b) {
-      const auto order = [](const Loss& loss) {
-        return std::tuple(loss.range, loss.part.has_value(), loss.part ? loss.part->first : 0);
-      };
-      return order(a) < order(b);
-    }
+    std::optional<Token> part;
+    friend auto operator<=>(const Loss&, const Loss&) = default;
   };
   struct Waiting {
     MonotonicTime not_before{};

@@ -172,6 +172,10 @@ void Replica::store(Entry& entry, const ReplicaRequest& request, ReplyCallback&&
   const std::size_t size_before = size_of(entry);
   AcceptorOutcome outcome = acceptor_.on_key_request(request, range, entry.state);
   range.keys.note(entry.key.token, entry.state.promised, range.promised);
+  if (!mendable_.empty() && outcome.change != AcceptorChange::none &&
+      !options_.bugs.has(PlantedBug::mending_erases_new_votes)) {
+    end_mending(entry.key.token);
+  }
   switch (outcome.change) {
     case AcceptorChange::none:
       note_refusal(entry, request);

@@ -170,6 +170,11 @@ class Replica {
   bool has_lost_ranges() const noexcept { return !lost_ranges_.empty(); }
   /// A key of that token was found to be faulty by somebody else.
   void report_fault(RangeToken range, Token token);
+  /// A RestoreRequest erases a faulty key, with all of its votes. It is refused (storage_corrupt)
+  /// unless it comes between these calls, and no key of that token has changed since the first, nor
+  /// a range been forgotten: who copies from the others knows nothing of later votes.
+  void begin_mending(Token token) { mendable_.insert(token); }
+  void end_mending(Token token) { mendable_.erase(token); }
   /// The stored state of the range was found to be faulty: it is written anew, as it is known here.
   void restate(RangeToken range);
   /// Accepts nothing any more that an earlier life of one of these nodes has proposed; durable
@@ -245,7 +250,7 @@ class Replica {
   void load_alone(const KeyName& key, StoredKey::Part part);
   void take_loaded(StoredKey& stored);
   static void take_state(Entry& entry, StoredKey& stored);
-  static void take_value(Entry& entry, StoredKey& stored);
+  void take_value(Entry& entry, StoredKey& stored);
   void on_loaded(ByteView packed);
   void serve_waiting(ByteView packed);
   void keep_waiting(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
@@ -257,6 +262,7 @@ class Replica {
   void serve_restore(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   void store(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   BatchNumber write_range(RangeToken range, const RangeState& state);
+  void write_faulty_record(Entry& entry);
   void erase(Entry& entry, RangeToken range);
   void load_lives(std::move_only_function<void(Status)> done);
   Status take_range_state(const storage::KeyValue& stored);
@@ -319,6 +325,7 @@ class Replica {
 
   RangeMap<HeldRange> range_states_;
   std::set<RangeToken> lost_ranges_;  // those of them whose memory is not whole
+  std::set<Token> mendable_;          // see begin_mending()
   NameTable<Entry> entries_;
   std::list<Entry> young_;  // the next to be looked at by evict() last
   // Where memory is short, who has not been asked for lately is here, without its value. To vote on

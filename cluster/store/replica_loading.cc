@@ -125,10 +125,16 @@ void Replica::take_loaded(StoredKey& stored) {
   Entry& entry = entries_.at(stored.name.packed);
   cached_bytes_ -= size_of(entry);
   entry.load_error = stored.error;
-  (stored.part == StoredKey::Part::state ? take_state : take_value)(entry, stored);
-  --entry.calls_open;
+  if (stored.part == StoredKey::Part::state) {
+    take_state(entry, stored);
+  } else {
+    take_value(entry, stored);
+  }
   cached_bytes_ += size_of(entry);
-  on_loaded(stored.name.packed);
+  if (entry.load_error == ErrorCode::ok) return on_loaded(stored.name.packed);
+  // The entry will go, and the disk has to have all of it by then.
+  gate(entry.changed_in, {},
+       [this, packed = entry.key.packed](const ReplicaReply&) { on_loaded(packed); });
 }
 
 void Replica::take_state(Entry& entry, StoredKey& stored) {
@@ -141,9 +147,11 @@ void Replica::take_state(Entry& entry, StoredKey& stored) {
 
 void Replica::take_value(Entry& entry, StoredKey& stored) {
   if (stored.error != ErrorCode::ok) return;
-  // No record, or a sound one of another time: either way the disk has lost what was accepted.
+  // No record, or a sound one of another time: either way the disk has lost what was accepted. The
+  // next to read it could not tell.
   if (stored.accepted.record.ballot != entry.state.accepted.ballot) {
     entry.load_error = ErrorCode::storage_corrupt;
+    write_faulty_record(entry);
     return;
   }
   entry.state.accepted.value = std::move(stored.accepted.record.value);
@@ -196,11 +204,8 @@ void Replica::serve_waiting(ByteView packed) {
   if (--entry.calls_open > 0) return;  // one of them waits for the engine, and the rest behind it
   lines_.erase(place);
   leave_out_value(entry);
-  if (std::exchange(entry.load_error, ErrorCode::ok) != ErrorCode::ok &&
-      entry.changed_in <= durable_number_) {
-    // What could not be read is read anew next time: the fault may have been the reading.
-    drop(entry);
-  }
+  // What could not be read is read anew next time: the fault may have been the reading.
+  if (entry.load_error != ErrorCode::ok) drop(entry);
   evict();
 }
 

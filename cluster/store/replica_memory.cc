@@ -131,6 +131,7 @@ void Replica::forget(RangeToken range, Task done) {
   if (failed_) return;
   const RangeState& state = set_memory(range, RangeMemory::lost);
   busy_.interrupt(range);
+  mendable_.clear();
   gate(write_range(range, state), {},
        [done = std::move(done)](const ReplicaReply&) mutable { done(); });
 }
@@ -166,18 +167,24 @@ void Replica::regain(RangeToken range, const Ballot& purge_floor, Task done) {
 // Whatever has a vote must not be changed by what others hold: it may have promised not to accept
 // that.
 void Replica::serve_restore(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply) {
-  const bool faulty = entry.load_error == ErrorCode::storage_corrupt;
-  if (!faulty && entry.load_error != ErrorCode::ok) {
-    return refuse(entry.load_error, std::move(reply));
-  }
-  if (!faulty && memory_of(request.range) != RangeMemory::fenced) {
-    return gate(entry.changed_in, {}, std::move(reply));
-  }
-  if (faulty) {
+  if (entry.load_error == ErrorCode::storage_corrupt && mendable_.contains(entry.key.token)) {
+    end_mending(entry.key.token);
     entry.load_error = ErrorCode::ok;
     erase(entry, request.range);
+    // That comes to the disk after this batch. A crash in between must not make the key absent.
+    if (is_large(value_bytes_of(request))) write_faulty_record(entry);
+  } else if (entry.load_error != ErrorCode::ok) {
+    return refuse(entry.load_error, std::move(reply));
+  } else if (memory_of(request.range) != RangeMemory::fenced) {
+    return gate(entry.changed_in, {}, std::move(reply));
   }
   store(entry, request, std::move(reply));
+}
+
+// Nothing at all is no sound record to anybody who reads it.
+void Replica::write_faulty_record(Entry& entry) {
+  open_batch_.put(record_storage_key(entry.key), {});
+  entry.changed_in = join_batch();
 }
 
 // What could not be read goes, whichever of the entries it was, so that nothing of it is left if no

@@ -100,12 +100,35 @@ TEST_F(ReplicaMemory, AFaultyRecordIsReplacedAndARottenPromiseGoes) {
   EXPECT_EQ(answer(read("k")).error, ErrorCode::storage_corrupt);
   EXPECT_EQ(answer(read("p")).error, ErrorCode::storage_corrupt);
   EXPECT_EQ(told, (std::vector<Token>{name_of("k").token, name_of("p").token}));
-  restore("k", value_at(at(3), "new"));
-  restore("p", {});
+  answer(mend("k", value_at(at(3), "new")));
+  answer(mend("p", {}));
   for (int life = 0; life < 2; ++life) {
     EXPECT_EQ(held("k").value.view(), "new");
     EXPECT_EQ(held("p").kind, RecordKind::absent);
     crash();
+  }
+}
+
+// A large value takes another way to the disk than what erases the faulty key.
+TEST_F(ReplicaMemory, AKeyIsFaultyOrMendedWheneverThePowerGoes) {
+  const Bytes large(options_.large_value_bytes, 'v');
+  for (const auto storage_key : {record_storage_key, promise_storage_key}) {
+    int tasks = 0;
+    for (bool is_mended = false; !is_mended; ++tasks) {
+      const Bytes key = std::to_string(answers_);
+      answer(accept(key, at(1)));
+      answer(prepare(key, at(2)));
+      reboot();
+      ASSERT_TRUE(disk_.rot_stored_bit(storage_key(name_of(key)), random_));
+      const Question mending = mend(key, value_at(at(3), large));
+      for (int i = 0; i < tasks; ++i) executor_.run_one();
+      is_mended = mending->reply.has_value();
+      crash();
+      const ReplicaReply reply = answer(read(key));
+      if (!is_mended && reply.error == ErrorCode::storage_corrupt) continue;
+      ASSERT_EQ(reply.record.ballot, at(3)) << "after " << tasks << " tasks";
+    }
+    EXPECT_GT(tasks, 5) << "there were moments to try";
   }
 }
 

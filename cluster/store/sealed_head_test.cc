@@ -148,7 +148,7 @@ TEST_F(SealedHeads, ADamagedValueBehindASoundHeadHasNoVoteAndIsMended) {
   EXPECT_EQ(listed().records.at(0).digest, record_digest(name_, record));
   EXPECT_EQ(answer(ask("k", PrepareRequest{testing::at(4), false})).error,
             ErrorCode::storage_corrupt);
-  answer(ask("k", RestoreRequest{record}));
+  answer(mend("k", record));
   reboot();
   EXPECT_EQ(answer(read("k")).record.value.view(), record.value.view());
 }

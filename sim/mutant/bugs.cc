@@ -48,6 +48,7 @@ static constexpr BugEntry bugs[] = {
     {PlantedBug::resolve_before_chosen, "resolve_before_chosen", 15, "contention"},
     {PlantedBug::resolve_on_agreement, "resolve_on_agreement", 15, "contention"},
     {PlantedBug::faulty_record_is_absent, "faulty_record_is_absent", 16, "memory"},
+    {PlantedBug::mending_erases_new_votes, "mending_erases_new_votes", 16, "rotting"},
     {PlantedBug::votes_while_recovering, "votes_while_recovering", 16, "memory"},
     {PlantedBug::recovers_without_copying, "recovers_without_copying", 16, "memory"},
     {PlantedBug::recovers_from_one_replica, "recovers_from_one_replica", 16, "memory"},

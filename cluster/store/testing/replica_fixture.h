@@ -93,6 +93,11 @@ class ReplicaTest : public ::testing::Test {
     tombstone.kind = RecordKind::tombstone;
     return ask(key, AcceptRequest{std::move(tombstone)});
   }
+  /// As a recovery does with a key that it has found to be faulty.
+  Question mend(ByteView key, Record record) {
+    replica_->begin_mending(name_of(key).token);
+    return ask(key, RestoreRequest{std::move(record)});
+  }
   /// As after a purge: all that is removed up to `floor` may go.
   Question raise_floor(const Ballot& floor) {
     prepare_range(floor);
