@@ -10,6 +10,7 @@ void Nemesis::start() {
   active_ = true;
   schedule_next();
   if (profile_.clock_jump_interval_max > Duration(0)) schedule_clock_jump();
+  if (profile_.rot_interval_max > Duration(0)) schedule_rot();
 }
 
 void Nemesis::crash_again_and_again(SimulatedNode& node, std::uint64_t times) {
@@ -37,6 +38,16 @@ void Nemesis::schedule_clock_jump() {
                        }
                        schedule_clock_jump();
                      });
+}
+
+void Nemesis::schedule_rot() {
+  world_.schedule_at(
+      world_.now() + random_.between(Duration(1), profile_.rot_interval_max), [this] {
+        if (!active_) return;
+        const auto key = key_name(static_cast<std::uint32_t>(random_.below(profile_.keys)));
+        counters_.records_rotten += nodes_.front()->damage().rot(key, random_) ? 1 : 0;
+        schedule_rot();
+      });
 }
 
 void Nemesis::schedule_next() {

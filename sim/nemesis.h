@@ -41,6 +41,7 @@ class Nemesis {
   void strike();
   void schedule_next();
   void schedule_clock_jump();
+  void schedule_rot();
   void restart_later(SimulatedNode& node);
   /// So many more times it dies soon after its start.
   void crash_again_and_again(SimulatedNode& node, std::uint64_t times);

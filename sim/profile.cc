@@ -78,6 +78,12 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
     p->keys = random.between(4, 10);
     return p;
   }
+  if (kind == "rotting") {
+    auto p = one_of({"hostile", "purge", "memory", "home", "wide", "busy", "evicting"});
+    p->disk_fault_share = 0;
+    p->rot_interval_max = random.between(Duration(milliseconds(2)), Duration(milliseconds(200)));
+    return p;
+  }
   if (kind == "leaves") {
     auto p = one_of({"hostile", "purge", "memory", "wide", "busy"});
     p->leaf_rest_period = random.between(Duration(milliseconds(1)), Duration(milliseconds(100)));

@@ -72,6 +72,9 @@ struct Profile {
   /// Of crashes, those after which the node's disk is an empty one, an older state of it, or has a
   /// flipped bit somewhere.
   double disk_fault_share = 0;
+  /// Time between two bits that flip on the first node's disk, also while it runs; zero: none. No
+  /// other disk may be damaged then.
+  Duration rot_interval_max{};
   std::size_t cache_bytes_max = 64u << 20;
   bool is_evicting = false;   // the cache keeps states without their values, however small
   bool is_soon_busy = false;  // one write makes a range so (cluster/store/busy_ranges.h)
@@ -105,7 +108,8 @@ struct Profile {
   /// promises; "wide": five to nine nodes and every kind of fault; "busy": replicas accept without
   /// reading; "cramped": writes wait for room; "swamped": replicas refuse; "forgetful": homes drop
   /// their marks; "evicting": replicas keep states without values; "leaves": those go to the disk
-  /// and off it all the time, and may have many keys. Empty for an unknown kind.
+  /// and off it all the time, and may have many keys; "rotting": one node's records are damaged
+  /// while it uses and mends them. Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

@@ -16,7 +16,11 @@ constexpr Part parts[] = {
     {"sync-crash", [](Profile& p) { p.sync_crash_weight = 0; }},
     {"pause", [](Profile& p) { p.pause_weight = 0; }},
     {"partition", [](Profile& p) { p.partition_weight = p.one_way_weight = 0; }},
-    {"disk", [](Profile& p) { p.disk_fault_share = p.disk_error_chance = 0; }},
+    {"disk",
+     [](Profile& p) {
+       p.disk_fault_share = p.disk_error_chance = 0;
+       p.rot_interval_max = {};
+     }},
     {"stall", [](Profile& p) { p.sync_stall_chance = 0; }},
     {"loss", [](Profile& p) { p.messages.loss_chance = 0; }},
     {"duplicate", [](Profile& p) { p.messages.duplicate_chance = 0; }},

@@ -28,7 +28,8 @@ static storage::MemoryDiskOptions disk_options(const Profile& profile) {
 
 SimulatedNode::SimulatedNode(NodeId id, transport::sim::World& world, MessageNetwork& network,
                              const cluster::Ring& ring, const Profile& profile,
-                             cluster::PlantedBugs bugs, Directory directory, Random random)
+                             cluster::PlantedBugs bugs, Directory directory, VoteAudit& votes,
+                             Random random)
     : id_(id),
       world_(world),
       network_(network),
@@ -36,6 +37,7 @@ SimulatedNode::SimulatedNode(NodeId id, transport::sim::World& world, MessageNet
       profile_(profile),
       bugs_(bugs),
       directory_(std::move(directory)),
+      votes_(votes),
       random_(random),
       disk_(random_.fork(), disk_options(profile)),
       damage_(disk_, ring) {
@@ -127,7 +129,10 @@ void SimulatedNode::boot() {
     memory_lost_ = false;
     recoveries_->start();
     // Not in every life: what nobody looks for has to be met by requests.
-    if (profile_.disk_fault_share > 0 && incarnation_ % 3 == 0) scrubber_->start();
+    if (profile_.rot_interval_max > Duration(0) ||
+        (profile_.disk_fault_share > 0 && incarnation_ % 3 == 0)) {
+      scrubber_->start();
+    }
     if (profile_.tombstone_age > Duration(0)) start_purges();
     if (profile_.is_soon_busy) want_sums_now_and_then();
   });
@@ -324,24 +329,26 @@ void SimulatedNode::receive(NodeId from, const cluster::RequestId& id,
                             const cluster::ReplicaRequest& request,
                             std::uint64_t sender_incarnation) {
   if (!ready()) return;
-  node_->on_peer_request(request, [this, from, id, sender_incarnation,
-                                   asked = trace_ != nullptr ? request : cluster::ReplicaRequest()](
-                                      const cluster::ReplicaReply& reply) {
-    if (trace_ != nullptr) trace_->answered(id_, from, asked, reply);
-    network_.send(
-        id_, from,
-        [this, from, id, reply, sender_incarnation] {
-          SimulatedNode* asker = directory_(from);
-          // A reply to an earlier life of the asker is dropped with its connection.
-          if (asker == nullptr || asker->incarnation_ != sender_incarnation) return;
-          asker->executor().post([asker, from_here = id_, id, reply, sender_incarnation] {
-            if (asker->ready() && asker->incarnation_ == sender_incarnation) {
-              asker->node_->on_peer_reply(from_here, id, reply);
-            }
-          });
-        },
-        true);
-  });
+  node_->on_peer_request(
+      request, [this, from, id, sender_incarnation, judge = votes_.on_request(id_, request),
+                asked = trace_ != nullptr ? request : cluster::ReplicaRequest()](
+                   const cluster::ReplicaReply& reply) {
+        judge(reply);
+        if (trace_ != nullptr) trace_->answered(id_, from, asked, reply);
+        network_.send(
+            id_, from,
+            [this, from, id, reply, sender_incarnation] {
+              SimulatedNode* asker = directory_(from);
+              // A reply to an earlier life of the asker is dropped with its connection.
+              if (asker == nullptr || asker->incarnation_ != sender_incarnation) return;
+              asker->executor().post([asker, from_here = id_, id, reply, sender_incarnation] {
+                if (asker->ready() && asker->incarnation_ == sender_incarnation) {
+                  asker->node_->on_peer_reply(from_here, id, reply);
+                }
+              });
+            },
+            true);
+      });
 }
 
 // ---- questions beside the register's messages --------------------------------------------------

@@ -17,6 +17,7 @@
 #include "sim/profile.h"
 #include "sim/stored_damage.h"
 #include "sim/trace.h"
+#include "sim/vote_audit.h"
 #include "storage/memory/memory_disk.h"
 #include "storage/memory/memory_engine.h"
 #include "transport/sim/world.h"
@@ -32,7 +33,7 @@ class SimulatedNode final : private cluster::PeerSender,
 
   SimulatedNode(NodeId id, transport::sim::World& world, MessageNetwork& network,
                 const cluster::Ring& ring, const Profile& profile, cluster::PlantedBugs bugs,
-                Directory directory, Random random);
+                Directory directory, VoteAudit& votes, Random random);
   ~SimulatedNode() override;
 
   /// From now on every message goes into `trace`, which outlives the node.
@@ -107,6 +108,7 @@ class SimulatedNode final : private cluster::PeerSender,
   const Profile& profile_;
   cluster::PlantedBugs bugs_;
   Directory directory_;
+  VoteAudit& votes_;
   Trace* trace_ = nullptr;
   Random random_;
   storage::MemoryDisk disk_;

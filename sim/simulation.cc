@@ -50,7 +50,7 @@ class Run {
     for (std::size_t i = 1; i <= profile_.nodes; ++i) {
       nodes_.push_back(std::make_unique<SimulatedNode>(static_cast<NodeId>(i), world_, network_,
                                                        ring_, profile_, options_.bugs, directory,
-                                                       random_.fork()));
+                                                       votes_, random_.fork()));
       if (trace_) nodes_.back()->tell(*trace_);
     }
     knowledge_.last_seen.resize(profile_.keys);
@@ -85,6 +85,7 @@ class Run {
     if (report_.violation.empty()) check_leaves();
     if (report_.violation.empty())
       report_.violation = check_linearizability(report_.history, options_.checker);
+    if (report_.violation.empty()) report_.violation = votes_.finding();
     finish_report();
     return std::move(report_);
   }
@@ -118,6 +119,12 @@ class Run {
   // Once all is at rest, every replica has counted its leaves, and their sums are right. One that a
   // bad read has left without a sum waits for a comparison, which only whole nodes make.
   void check_leaves() {
+    // As that comparison would: a range may be busy still.
+    for (const auto& node : nodes_) {
+      for (const cluster::RangeId range : ring_.ranges_held_by(node->id())) {
+        node->store().want_sums(ring_.end_of(range));
+      }
+    }
     world_.run_for(std::chrono::seconds(10));
     report_.violation = audits_.now(nodes_);
     for (const auto& node : nodes_) {
@@ -145,6 +152,10 @@ class Run {
 
   // Whoever has lost something has it back, and its vote.
   void check_memory() {
+    // Gets pass over a replica that is late, and then nobody has met its damage.
+    for (std::uint32_t key = 0; key < profile_.keys; ++key) {
+      read_at_replicas(key_name(key), [](const cluster::ReplicaReply&) {});
+    }
     const auto is_whole = [](const auto& node) { return node->has_whole_memory(); };
     world_.run_until([&] { return std::ranges::all_of(nodes_, is_whole); },
                      std::chrono::seconds(30));
@@ -172,20 +183,25 @@ class Run {
     }
   }
 
-  /// What each replica of the key holds.
-  std::vector<cluster::Record> records_of(const cluster::KeyName& key) {
+  /// Returns how many there are.
+  std::size_t read_at_replicas(const cluster::KeyName& key, const auto& on_reply) {
     const cluster::Placement placement = nodes_.front()->store().placement_of(key);
     const cluster::ReplicaRequest read{ring_.topology().epoch, placement.range, key,
                                        cluster::ReadRequest{}};
-    std::vector<cluster::Record> records;
     for (std::size_t i = 0; i < placement.replicas.count; ++i) {
-      nodes_[placement.replicas.nodes[i] - 1]->store().on_peer_request(
-          read, [&records](const cluster::ReplicaReply& reply) {
-            if (reply.error == ErrorCode::ok) records.push_back(reply.record);
-          });
+      nodes_[placement.replicas.nodes[i] - 1]->store().on_peer_request(read, on_reply);
     }
+    return placement.replicas.count;
+  }
+
+  /// What each replica of the key holds.
+  std::vector<cluster::Record> records_of(const cluster::KeyName& key) {
+    std::vector<cluster::Record> records;
+    const std::size_t asked = read_at_replicas(key, [&records](const cluster::ReplicaReply& reply) {
+      if (reply.error == ErrorCode::ok) records.push_back(reply.record);
+    });
     world_.run_for(std::chrono::seconds(3));
-    GREY_CHECK(records.size() == placement.replicas.count);
+    GREY_CHECK(records.size() == asked);
     return records;
   }
 
@@ -272,6 +288,10 @@ class Run {
   MonotonicTime started_{};
   MessageNetwork network_;
   cluster::Ring ring_;
+  VoteAudit votes_{ring_.topology().replication_factor / 2 + 1,
+                   [this](const cluster::Ballot& ballot) {
+                     return nodes_.at(ballot.node - 1)->incarnation() == ballot.incarnation;
+                   }};
   std::vector<std::unique_ptr<SimulatedNode>> nodes_;
   std::vector<std::unique_ptr<MessageRunner>> runners_;
   std::vector<std::unique_ptr<Client>> clients_;
@@ -285,11 +305,10 @@ Result<RunReport> run_simulation(const RunOptions& options) {
   Random random(options.seed);
   auto profile = Profile::draw(options.profile, random);
   if (!profile) {
-    return fail(
-        ErrorCode::usage,
-        "unknown profile '" + options.profile +
-            "'; there are calm, hostile, contention, expiry, repair, "
-            "purge, memory, home, wide, busy, cramped, swamped, forgetful, evicting and leaves");
+    return fail(ErrorCode::usage, "unknown profile '" + options.profile +
+                                      "'; there are calm, hostile, contention, expiry, repair, "
+                                      "purge, memory, home, wide, busy, cramped, swamped, "
+                                      "forgetful, evicting, rotting and leaves");
   }
   options.reduction.apply(*profile);
   return Run(options, *std::move(profile), random).run();

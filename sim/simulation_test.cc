@@ -56,6 +56,7 @@ std::vector<Block> blocks() {
     out.push_back({"swamped", i, seeds_per_block / 5});
     out.push_back({"forgetful", i, seeds_per_block / 5});
     out.push_back({"evicting", i, seeds_per_block / 5});
+    out.push_back({"rotting", i, seeds_per_block / 5});
   }
   for (std::uint64_t i = 0; i < 4; ++i) out.push_back({"leaves", i, seeds_per_block / 10});
   out.push_back({"calm", 0});
@@ -102,6 +103,17 @@ TEST(Simulation, ReplicasAreSwampedUntilTheFaultsEnd) {
     ASSERT_TRUE(run.has_value());
     EXPECT_EQ(run->violation, "");
     EXPECT_TRUE(run->trace.contains("no vote (overloaded)"));
+  }
+}
+
+// A crash while a faulty large value was replaced left its key absent (113). The other two were
+// the simulator's own: it waited for a busy range's sums, and for damage that nobody had met.
+TEST(Simulation, SeedsThatOnceFailed) {
+  const std::pair<const char*, std::uint64_t> runs[] = {
+      {"hostile", 113}, {"forgetful", 257}, {"leaves", 182}};
+  for (const auto& [profile, seed] : runs) {
+    EXPECT_EQ(run_simulation({.seed = seed, .profile = profile, .bugs = {}})->violation, "")
+        << profile << " " << seed;
   }
 }
 

@@ -1,6 +1,6 @@
-// Damage to what one node has stored, done while it is down and told to nobody: bits that have
-// rotten, and writes that went to the wrong place. Remembers it until it is healed, because a key
-// whose records are damaged at a majority of its replicas is lost.
+// Damage to what one node has stored, told to nobody: bits that have rotten, and writes that went
+// to the wrong place. Remembers it until it is healed, because a key whose records are damaged at a
+// majority of its replicas is lost.
 #pragma once
 #include <set>
 

@@ -32,8 +32,8 @@ constexpr const char* footer = R"(Examples:
 --stack full runs whole nodes and the client library over simulated connections and disks.
 Profiles: calm, hostile, contention, wide (five to nine nodes) and busy (replicas accept without
 reading); of the messages also expiry, repair, purge, memory, home, cramped, swamped, forgetful,
-evicting and leaves; of the full stack also listing, shards, homes, congested (overload, slow
-links), crowded (the same with faults), single (one node), ailing (disks), detours (clients reach
+evicting, rotting and leaves; of the full stack also listing, shards, homes, congested (overload,
+slow links), crowded (the same with faults), single (one node), ailing (disks), detours (clients reach
 one node only), absence (a node stays away), sparse (every fault, but seldom), and failover- with
 kill, vanish, freeze, drain, cut or isolate.
 A run is replayed exactly by its stack, seed and profile: same events, same hash. The history of a run

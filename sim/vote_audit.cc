@@ -1,0 +1,49 @@
+#include "sim/vote_audit.h"
+
+#include <algorithm>
+
+namespace grey::sim {
+
+using cluster::Ballot;
+using cluster::ReplicaReply;
+
+VoteAudit::Judge VoteAudit::on_request(NodeId replica, const cluster::ReplicaRequest& request) {
+  const auto* accept = std::get_if<cluster::AcceptRequest>(&request.body);
+  const auto* prepare = std::get_if<cluster::PrepareRequest>(&request.body);
+  if (!accept && !prepare && !std::holds_alternative<cluster::ReadRequest>(request.body)) {
+    return [](const ReplicaReply&) {};
+  }
+  Key& key = keys_[Bytes(request.key.packed)];
+  const Ballot proposed = accept ? accept->record.ballot : prepare ? prepare->ballot : Ballot();
+  return [this, &key, replica, proposed, is_accept = accept != nullptr,
+          before = key.bounds[replica]](const ReplicaReply& reply) {
+    if (reply.error != ErrorCode::ok || !reply.granted) return;
+    if (reply.highest_promise() < before.promised && is_alive_(before.promised)) {
+      find(replica, "has forgotten its promise " + before.promised.to_string());
+    }
+    if (is_accept) return note_accepted(key, replica, proposed);
+    if (std::max(reply.record.ballot, reply.purge_floor) < before.chosen) {
+      find(replica, "has forgotten its vote for the chosen record " + before.chosen.to_string());
+    }
+    // Votes for its own node's coordinator are no messages, and are seen only here.
+    note_accepted(key, replica, reply.record.ballot);
+    Ballot& promised = key.bounds[replica].promised;
+    promised = std::max(promised, proposed);
+  };
+}
+
+void VoteAudit::note_accepted(Key& key, NodeId replica, const Ballot& ballot) const {
+  std::set<NodeId>& voters = key.voters[ballot];
+  voters.insert(replica);
+  if (voters.size() < majority_) return;
+  for (const NodeId voter : voters) {
+    Ballot& chosen = key.bounds[voter].chosen;
+    chosen = std::max(chosen, ballot);
+  }
+}
+
+void VoteAudit::find(NodeId replica, const std::string& what) {
+  if (finding_.empty()) finding_ = "node " + std::to_string(replica) + " " + what;
+}
+
+}  // namespace grey::sim
