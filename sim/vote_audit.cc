@@ -8,6 +8,12 @@ using cluster::Ballot;
 using cluster::ReplicaReply;
 
 VoteAudit::Judge VoteAudit::on_request(NodeId replica, const cluster::ReplicaRequest& request) {
+  if (const auto* prepare = std::get_if<cluster::PrepareRangeRequest>(&request.body)) {
+    return [&promised = range_promises_[{replica, request.range}],
+            proposed = prepare->ballot](const ReplicaReply& reply) {
+      if (reply.error == ErrorCode::ok && reply.granted) promised = std::max(promised, proposed);
+    };
+  }
   const auto* accept = std::get_if<cluster::AcceptRequest>(&request.body);
   const auto* prepare = std::get_if<cluster::PrepareRequest>(&request.body);
   if (!accept && !prepare && !std::holds_alternative<cluster::ReadRequest>(request.body)) {
@@ -16,10 +22,13 @@ VoteAudit::Judge VoteAudit::on_request(NodeId replica, const cluster::ReplicaReq
   Key& key = keys_[Bytes(request.key.packed)];
   const Ballot proposed = accept ? accept->record.ballot : prepare ? prepare->ballot : Ballot();
   return [this, &key, replica, proposed, is_accept = accept != nullptr,
-          before = key.bounds[replica]](const ReplicaReply& reply) {
+          before = key.bounds[replica],
+          range_promise = range_promises_[{replica, request.range}]](const ReplicaReply& reply) {
     if (reply.error != ErrorCode::ok || !reply.granted) return;
-    if (reply.highest_promise() < before.promised && is_alive_(before.promised)) {
-      find(replica, "has forgotten its promise " + before.promised.to_string());
+    for (const Ballot& promise : {before.promised, range_promise}) {
+      if (reply.highest_promise() < promise && is_alive_(promise)) {
+        find(replica, "has forgotten its promise " + promise.to_string());
+      }
     }
     if (is_accept) return note_accepted(key, replica, proposed);
     if (std::max(reply.record.ballot, reply.purge_floor) < before.chosen) {

@@ -4,7 +4,8 @@
 // may vote again"):
 //
 //   - Who has helped to choose a record says nothing older of its key, unless it has been purged.
-//   - Who has promised a ballot tells of no lower promise, while its proposer's process lives.
+//   - Who has promised a ballot, for the key or its range, tells of no lower promise while its
+//     proposer's process lives.
 //
 // Not thread-safe.
 #pragma once
@@ -13,6 +14,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "cluster/register/messages.h"
 
@@ -48,6 +50,7 @@ class VoteAudit {
   const std::size_t majority_;
   const IsAlive is_alive_;
   std::map<Bytes, Key> keys_;  // by packed name
+  std::map<std::pair<NodeId, cluster::RangeToken>, cluster::Ballot> range_promises_;
   std::string finding_;
 };
 

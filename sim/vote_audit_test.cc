@@ -70,5 +70,13 @@ TEST_F(VoteAuditTest, APromiseHoldsWhileItsProposerLives) {
   EXPECT_EQ(audit_.finding(), "node 1 has forgotten its promise 1.7.n2.1.1");
 }
 
+TEST_F(VoteAuditTest, SoDoesOneOfTheRange) {
+  ask(1, PrepareRangeRequest{in_round(7)})(holding(0, 0));
+  accept(2, 6);
+  EXPECT_EQ(audit_.finding(), "");
+  accept(1, 6);
+  EXPECT_EQ(audit_.finding(), "node 1 has forgotten its promise 1.7.n2.1.1");
+}
+
 }  // namespace
 }  // namespace grey::sim

@@ -125,5 +125,22 @@ TEST_F(DamagedCopies, SoItIsWithAnAnswerThatCannotBeDecoded) {
   }
 }
 
+class FaultyPromise : public ::testing::Test, protected RecoveringStores {
+ protected:
+  FaultyPromise() : RecoveringStores(3, 100) {}
+};
+
+TEST_F(FaultyPromise, TheSoundRecordThatIsErasedWithItComesBack) {
+  const KeyName key = keys_of_range(1)[0];
+  for (const NodeId id : {1, 2}) ask_replica(id, key, AcceptRequest{value_of_round(1)});
+  ASSERT_TRUE(ask_replica(1, key, PrepareRequest{in_round(2)}).granted);
+  Random random(1);
+  ASSERT_TRUE(members_[0]->disk.rot_stored_bit(promise_storage_key(key), random));
+  boot(1, true);
+  RecoveryCounters counters;
+  EXPECT_FALSE(recover(counters));
+  EXPECT_EQ(ask_replica(1, key, ReadRequest{}).record.ballot, in_round(1));
+}
+
 }  // namespace
 }  // namespace grey::cluster

@@ -109,6 +109,25 @@ TEST_F(ReplicaMemory, AFaultyRecordIsReplacedAndARottenPromiseGoes) {
   }
 }
 
+TEST_F(ReplicaMemory, AFaultyKeyIsErasedOnlyForTheMendingThatHasBegun) {
+  const Token token = name_of("k").token;
+  answer(accept("k", at(1)));
+  reboot();
+  ASSERT_TRUE(disk_.rot_stored_bit(record_storage_key(name_of("k")), random_));
+  const auto restored = [&] { return answer(ask("k", RestoreRequest{})).error; };
+  replica_->begin_mending(token + 1);
+  EXPECT_EQ(restored(), ErrorCode::storage_corrupt);
+  replica_->begin_mending(token);
+  replica_->end_mending(token);
+  EXPECT_EQ(restored(), ErrorCode::storage_corrupt);
+  replica_->begin_mending(token);
+  forget();
+  fence(at(5));
+  EXPECT_EQ(restored(), ErrorCode::storage_corrupt);
+  replica_->begin_mending(token);
+  EXPECT_EQ(restored(), ErrorCode::ok);
+}
+
 // A large value takes another way to the disk than what erases the faulty key.
 TEST_F(ReplicaMemory, AKeyIsFaultyOrMendedWheneverThePowerGoes) {
   const Bytes large(options_.large_value_bytes, 'v');
