@@ -125,12 +125,12 @@ TEST_F(DamagedCopies, SoItIsWithAnAnswerThatCannotBeDecoded) {
   }
 }
 
-class FaultyPromise : public ::testing::Test, protected RecoveringStores {
+class DamagedKey : public ::testing::Test, protected RecoveringStores {
  protected:
-  FaultyPromise() : RecoveringStores(3, 100) {}
+  DamagedKey() : RecoveringStores(3, 100) {}
 };
 
-TEST_F(FaultyPromise, TheSoundRecordThatIsErasedWithItComesBack) {
+TEST_F(DamagedKey, GetsBackTheSoundRecordThatIsErasedWithItsPromise) {
   const KeyName key = keys_of_range(1)[0];
   for (const NodeId id : {1, 2}) ask_replica(id, key, AcceptRequest{value_of_round(1)});
   ASSERT_TRUE(ask_replica(1, key, PrepareRequest{in_round(2)}).granted);
@@ -140,6 +140,21 @@ TEST_F(FaultyPromise, TheSoundRecordThatIsErasedWithItComesBack) {
   RecoveryCounters counters;
   EXPECT_FALSE(recover(counters));
   EXPECT_EQ(ask_replica(1, key, ReadRequest{}).record.ballot, in_round(1));
+}
+
+// The recovery of the range may have claimed to have its record.
+TEST_F(DamagedKey, IsNotErasedForARecoveryOfItsOwnWhileItsRangeIsLost) {
+  const KeyName key = keys_of_range(1)[0];
+  ask_replica(1, key, AcceptRequest{value_of_round(1)});
+  Random random(1);
+  ASSERT_TRUE(members_[0]->disk.rot_stored_bit(record_storage_key(key), random));
+  boot(1, true);
+  RecoveryCounters counters;
+  RangeRecovery recovery(store(1), *this, executor_, members_[0]->engine, range_, key.token,
+                         counters, {});
+  recovery.start(
+      [](const std::optional<RangeRecovery::Failure>& failure) { EXPECT_TRUE(failure); });
+  EXPECT_EQ(ask_replica(1, key, RestoreRequest{}).error, ErrorCode::storage_corrupt);
 }
 
 }  // namespace
