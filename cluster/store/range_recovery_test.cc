@@ -157,5 +157,20 @@ TEST_F(DamagedKey, IsNotErasedForARecoveryOfItsOwnWhileItsRangeIsLost) {
   EXPECT_EQ(ask_replica(1, key, RestoreRequest{}).error, ErrorCode::storage_corrupt);
 }
 
+// Those two may have chosen a record that the third has never heard of.
+TEST_F(DamagedKey, AndARangeThatAnotherReplicaHasLostWaitForEachOther) {
+  const KeyName key = keys_of_range(1)[0];
+  for (const NodeId id : {1, 2}) ask_replica(id, key, AcceptRequest{value_of_round(1)});
+  Random random(1);
+  ASSERT_TRUE(members_[1]->disk.rot_stored_bit(record_storage_key(key), random));
+  RecoveryCounters counters;
+  boot(1, true);
+  EXPECT_EQ(recover(counters).value().node, 2u);
+  EXPECT_NE(store(1).replica().memory_of(range_), RangeMemory::whole);
+  const CopyRequest request{1, range_, {{key.token, key.token}, {}, {}}, {}, {}};
+  const auto ask = [&](auto done) { store(1).copies().on_copy(request, done); };
+  EXPECT_EQ(await<Result<Bytes>>(ask).error().code, ErrorCode::replica_recovering);
+}
+
 }  // namespace
 }  // namespace grey::cluster
