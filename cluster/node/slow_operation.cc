@@ -5,12 +5,11 @@
 
 #include "base/seconds.h"
 #include "cluster/node/operation_figures.h"
+#include "cluster/store/key_text.h"
 
 namespace grey::cluster {
 
 namespace {
-
-constexpr std::size_t shown_bytes_max = 64;
 
 std::string milliseconds(Duration duration) {
   std::array<char, 32> text{};
@@ -38,28 +37,9 @@ std::string_view name_of(RoundKind kind) {
 
 }  // namespace
 
-std::string show_key(ByteView key) {
-  std::string out = "\"";
-  for (const char c : key.substr(0, shown_bytes_max)) {
-    if (c == '"' || c == '\\') {
-      out += {'\\', c};
-    } else if (c >= ' ' && c <= '~') {
-      out += c;
-    } else {
-      std::array<char, 8> code{};
-      std::snprintf(code.data(), code.size(), "\\x%02x", static_cast<unsigned char>(c));
-      out += code.data();
-    }
-  }
-  out += key.size() > shown_bytes_max ? "...\"" : "\"";
-  return out;
-}
-
 std::string describe_slow(OperationKind kind, ErrorCode outcome, const EndedStages& stages) {
   std::string out = "slow operation kind=" + std::string(kind_name(kind));
-  if (!stages.key.packed.empty()) {
-    out += " tenant=" + show_key(stages.key.tenant()) + " key=" + show_key(stages.key.key());
-  }
+  if (!stages.key.packed.empty()) out += " " + show_name(stages.key);
   out.append(" outcome=").append(outcome == ErrorCode::ok ? "ok" : error_name(outcome));
   out += " total_ms=" + milliseconds(stages.ended - stages.started);
   if (stages.turn != MonotonicTime{}) {

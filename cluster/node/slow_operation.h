@@ -7,15 +7,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
 #include "base/clock.h"
 #include "cluster/register/operation.h"
 
 namespace grey::cluster {
-
-/// A key as it stands in a log: quoted, at most 64 bytes of it, whatever is not printable ASCII
-/// escaped.
-std::string show_key(ByteView key);
 
 /// `slow operation kind=put tenant="shop" key="cart/17" outcome=ok total_ms=512.3 turn_ms=0.0
 /// promise_ms=0.0 rounds=1 round1=accept at_ms=0.1 commit_ms=2.9 n1_ms=3.2 n2_ms=511.9 n3_ms=-`.

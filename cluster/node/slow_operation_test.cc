@@ -53,12 +53,6 @@ TEST(SlowOperation, AWriteWhoseTurnNeverCameSaysSo) {
             "total_ms=5000.0 rounds=0");
 }
 
-TEST(SlowOperation, KeysAreEscapedAndCut) {
-  EXPECT_EQ(show_key("a\"b\\c\n\xff"), R"("a\"b\\c\x0a\xff")");
-  EXPECT_EQ(show_key(std::string(64, 'x')), "\"" + std::string(64, 'x') + "\"");
-  EXPECT_EQ(show_key(std::string(65, 'x')), "\"" + std::string(64, 'x') + "...\"");
-}
-
 TEST(SlowOperation, LinesAreRationed) {
   LineBudget budget(3);
   int taken = 0;
