@@ -45,6 +45,7 @@ void add_recovery(const Recoveries& recoveries, NamedFigures& out) {
                          {"recovery_parts_lost", recovery.parts_lost},
                          {"recovery_parts_left", recovery.parts_left},
                          {"recovery_keys_left", recovery.keys_left},
+                         {"recovery_keys_held_up", recovery.keys_held_up},
                          {"recovered_ranges", recovered.ranges},
                          {"recovered_keys", recovered.keys},
                          {"recovered_records", recovered.records},

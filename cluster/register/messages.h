@@ -48,7 +48,8 @@ struct DropRequest {};
 /// vote on the key, because it has lost its memory of it (rules 16 and 17). It comes from the
 /// replica's own node and is no message between nodes.
 struct RestoreRequest {
-  Record record;  // absent: nobody has one
+  Record record;           // absent: nobody has one
+  bool is_faulty = false;  // there, so nobody knows what is newest: it becomes faulty here, too
 };
 
 struct ReplicaRequest {

@@ -64,6 +64,7 @@ enum class PlantedBug : std::uint8_t {
   // 16 and 17: lost memory
   faulty_record_is_absent,
   mending_erases_new_votes,
+  faulty_copy_passed_over,
   votes_while_recovering,
   recovers_without_copying,
   recovers_from_one_replica,

@@ -59,7 +59,7 @@ struct CopyRequest {
 
 struct CopiedRecord {
   KeyName key;
-  Bytes stored;  // under its checksum, as on disk
+  Bytes stored;  // under its checksum, as on disk; empty if it cannot be read there
 };
 
 struct CopyReply {

@@ -23,9 +23,9 @@ class CopyAnswers {
   /// Fails with wrong_epoch.
   Result<RoundReply> on_round(const RoundRequest& request) const;
   /// Speaks of everything that was accepted before it was asked, and only of what is on stable
-  /// storage. Fails with wrong_epoch; not_replica; replica_recovering, or storage_corrupt if a
-  /// record of the span cannot be read, as neither can say what was forgotten; and as the engine's
-  /// reads do. The answer is an encoded CopyReply, made off the executor's thread: it may be large.
+  /// storage. Fails with wrong_epoch; not_replica; replica_recovering, as nobody can say
+  /// what it has forgotten; and as the engine's reads do. The answer is an encoded CopyReply, made
+  /// off the executor's thread: it may be large.
   void on_copy(CopyRequest request, std::move_only_function<void(Result<Bytes>)> done);
 
  private:

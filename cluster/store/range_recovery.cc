@@ -1,10 +1,12 @@
 #include "cluster/store/range_recovery.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
 #include "base/check.h"
+#include "cluster/store/key_text.h"
 
 namespace grey::cluster {
 
@@ -21,6 +23,13 @@ std::string name_of(NodeId node) { return "node " + std::to_string(node); }
 
 RangeRecovery::Failure no_records_from(NodeId node, const Error& why) {
   return {{why.code, name_of(node) + " does not send its records: " + why.message()}, node};
+}
+
+RangeRecovery::Failure held_up_by(NodeId node, const KeyName& key) {
+  return {
+      {ErrorCode::storage_corrupt, show_name(key) + " is damaged at " + name_of(node) + ", too"},
+      node,
+      true};
 }
 
 /// Says of a key what a replica without a record of it says whose purge floor is `floor`.
@@ -213,6 +222,9 @@ void RangeRecovery::open_answer(std::size_t peer, SharedBytes body) {
       guarded([this, page, peer](const Result<Bytes>& ran) {
         if (!ran) return finish(Failure{ran.error(), 0});
         if (!*page) return finish(no_records_from(others_[peer], page->error()));
+        if (part_ && !(*page)->faulty.empty()) {
+          return finish(held_up_by(others_[peer], (*page)->faulty.front()));
+        }
         take_copies(*std::move(*page));
         ask_for_copies(peer + 1);
       }));
@@ -226,6 +238,8 @@ void RangeRecovery::take_copies(CopiedPage page) {
     known_.push_back(copy.known);
     copied_.push_back(std::move(copy));
   }
+  if (bugs_.has(PlantedBug::faulty_copy_passed_over)) return;
+  std::ranges::move(page.faulty, std::back_inserter(faulty_elsewhere_));
 }
 
 Ballot RangeRecovery::removed_up_to(std::uint16_t holders) const {
@@ -258,6 +272,9 @@ void RangeRecovery::restore() {
   for (const KeyName& key : std::exchange(faulty_, {})) {
     found[place_of(key)].is_faulty = true;
   }
+  for (const KeyName& key : std::exchange(faulty_elsewhere_, {})) {
+    found[place_of(key)].is_faulty_elsewhere = true;
+  }
   // Of each key the newest only: whatever is stored may give it its vote back.
   for (OpenedCopy& copy : std::exchange(copied_, {})) {
     ++counters_.records;
@@ -272,24 +289,31 @@ void RangeRecovery::restore() {
   for (auto& [place, findings] : found) {
     // Behind the page not everybody has been asked yet.
     if (!page_.contains(place.token, place.name)) continue;
+    const KeyName key{ShortBytes(place.name), place.token};
+    if (findings.is_faulty_elsewhere) {
+      ++counters_.keys_left_faulty;
+      left_faulty_.push_back(key.token);
+      restore(key, {.record = {}, .is_faulty = true});
+      continue;
+    }
     const Ballot removed = removed_up_to(findings.holders);
     if (findings.newest.ballot < removed) findings.newest = removal_at(removed);
     // Most keys are here already, and nobody has anything to add.
     if (!findings.newest.ballot && !findings.is_faulty) continue;
-    restore({ShortBytes(place.name), place.token}, std::move(findings.newest));
+    restore(key, {std::move(findings.newest)});
   }
   if (--awaited_ == 0) end_page();
 }
 
-void RangeRecovery::restore(const KeyName& key, Record record) {
+void RangeRecovery::restore(const KeyName& key, RestoreRequest request) {
   ++awaited_;
-  ReplicaRequest message{store_.ring().topology().epoch, range_, key, RestoreRequest{record}};
+  ReplicaRequest message{store_.ring().topology().epoch, range_, key, request};
   store_.replica().handle(
-      message, guarded([this, key, record = std::move(record)](const ReplicaReply& reply) {
+      message, guarded([this, key, request = std::move(request)](const ReplicaReply& reply) {
         if (reply.error == ErrorCode::overloaded) {
-          executor_.schedule_after(overloaded_delay, guarded([this, key, record] {
+          executor_.schedule_after(overloaded_delay, guarded([this, key, request] {
                                      --awaited_;
-                                     restore(key, record);
+                                     restore(key, request);
                                    }));
           return;
         }

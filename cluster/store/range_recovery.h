@@ -10,7 +10,8 @@
 //              replica takes over the newest record that any of them has. What it has already is
 //              not sent again.
 //
-// Then it may vote. Why this is enough, and nothing less: docs/register.md, "Why a replica may
+// A key that is faulty at one of the others becomes faulty here, too, and the range goes on without
+// it. Then it may vote. Why this is enough, and nothing less: docs/register.md, "Why a replica may
 // vote again".
 //
 // Thread-safety: loop's thread only.
@@ -44,10 +45,11 @@ class RecoveryPeers {
 };
 
 struct RecoveryCounters {
-  std::uint64_t ranges = 0;   // that have their vote back
-  std::uint64_t keys = 0;     // faulty ones that were mended
-  std::uint64_t records = 0;  // taken over
-  std::uint64_t bytes = 0;    // of these
+  std::uint64_t ranges = 0;            // that have their vote back
+  std::uint64_t keys = 0;              // faulty ones that were mended
+  std::uint64_t keys_left_faulty = 0;  // by recoveries of ranges
+  std::uint64_t records = 0;           // taken over
+  std::uint64_t bytes = 0;             // of these
   std::uint64_t pages = 0;
   std::uint64_t failures = 0;  // recoveries that have to be begun again
 };
@@ -57,6 +59,8 @@ class RangeRecovery {
   struct Failure {
     Error error;
     NodeId node = 0;  // which one does not answer, or cannot; 0: none of them is to blame
+    /// A key of the part is faulty at that node, too: it is unlikely to go better soon.
+    bool is_held_up = false;
   };
   /// No failure: it is over. Called at the end of a step, from no method of this.
   using Done = std::move_only_function<void(std::optional<Failure>)>;
@@ -74,6 +78,8 @@ class RangeRecovery {
 
   /// Of the range's tokens, those that are still to be copied.
   std::uint64_t tokens_left() const noexcept;
+  /// Of keys that it has left faulty, because another replica cannot read them.
+  const std::vector<Token>& left_faulty() const noexcept { return left_faulty_; }
 
  private:
   /// What one of the others has said of the page, but for its records.
@@ -87,6 +93,7 @@ class RangeRecovery {
     Record newest;
     std::uint16_t holders = 0;  // who has any record of it; bit i: others_[i]
     bool is_faulty = false;     // here
+    bool is_faulty_elsewhere = false;
   };
 
   void ask_for_rounds();
@@ -102,7 +109,7 @@ class RangeRecovery {
   /// The largest purge floor of those who have no record of the key: what is older was removed.
   Ballot removed_up_to(std::uint16_t holders) const;
   void restore();
-  void restore(const KeyName& key, Record record);
+  void restore(const KeyName& key, RestoreRequest request);
   void end_page();
   void regain();
   void finish(std::optional<Failure> failure);
@@ -127,6 +134,7 @@ class RangeRecovery {
   Ballot fence_;
   Ballot purge_floor_;
   std::deque<RecordSpan> spans_;  // not copied yet
+  std::vector<Token> left_faulty_;
 
   // The page under way: a part of the first span.
   MonotonicTime page_began_{};
@@ -136,6 +144,7 @@ class RangeRecovery {
   std::vector<KeyName> faulty_;  // nobody has sent them yet
   std::set<Token> mending_;      // keys that may be erased; `known_` has no own record of them
   std::vector<OpenedCopy> copied_;
+  std::vector<KeyName> faulty_elsewhere_;
   std::vector<Answer> answers_;  // of `others_`, in their order
 
   std::shared_ptr<char> alive_ = std::make_shared<char>();

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "cluster/register/record_codec.h"
 #include "cluster/store/testing/recovering_stores.h"
@@ -22,6 +23,7 @@ struct Scene {
   double others_share;   // the same of each of the others
   std::uint64_t rounds;  // that a record may be of
   bool has_purged;       // one of the others, up to the first of these
+  bool others_rot = false;
 };
 void PrintTo(const Scene& scene, std::ostream* out) { *out << scene.name; }
 
@@ -39,7 +41,10 @@ INSTANTIATE_TEST_SUITE_P(
                       Scene{"full_pages_and_much_missing", 3, 9000, 500, 0.99, 0.99, 99, false},
                       Scene{"pages_full_of_bytes", 3, 400, 64 << 10, 0.9, 0.99, 1, false},
                       Scene{"seven_replicas_at_odds", 7, 5000, 10, 0.9, 0.9, 9, false},
-                      Scene{"seven_and_a_purge", 7, 9000, 10, 0.5, 0.5, 3, true}),
+                      Scene{"seven_and_a_purge", 7, 9000, 10, 0.5, 0.5, 3, true},
+                      Scene{"an_empty_disk_and_rot", 3, 6000, 10, 0, 0.9, 2, false, true},
+                      Scene{"full_pages_and_rot", 3, 400, 64 << 10, 0.5, 0.9, 3, true, true},
+                      Scene{"seven_and_rot", 7, 5000, 10, 0.9, 0.9, 9, false, true}),
     ::testing::PrintToStringParamName());
 
 TEST_P(ManyPages, EveryKeyHasItsNewestRecordAfterwards) {
@@ -47,6 +52,7 @@ TEST_P(ManyPages, EveryKeyHasItsNewestRecordAfterwards) {
   Random random(3);
   const std::vector<KeyName> keys = keys_of_range(scene.keys);
   std::vector<std::uint64_t> newest;  // round; 0: no value
+  std::set<Token> faulty_elsewhere;
   for (const KeyName& key : keys) {
     std::uint64_t round_max = 0;
     bool is_purged = false;
@@ -59,6 +65,10 @@ TEST_P(ManyPages, EveryKeyHasItsNewestRecordAfterwards) {
       ASSERT_TRUE(ask_replica(id, key, AcceptRequest{value_of_round(round)}).granted);
       const bool rots = id == 1 && random.chance(0.01) &&
                         members_[0]->disk.rot_stored_bit(record_storage_key(key), random);
+      if (id > 1 && scene.others_rot && random.chance(0.05)) {
+        ASSERT_TRUE(members_[id - 1]->disk.rot_stored_bit(record_storage_key(key), random));
+        faulty_elsewhere.insert(key.token);
+      }
       if (!rots) round_max = std::max(round_max, round);
     }
     newest.push_back(is_purged && round_max == 1 ? 0 : round_max);
@@ -75,10 +85,13 @@ TEST_P(ManyPages, EveryKeyHasItsNewestRecordAfterwards) {
   const auto failure = recover(counters);
   ASSERT_FALSE(failure) << failure->error.message();
   EXPECT_GT(counters.pages, 2u) << "more than one for each span";
+  EXPECT_EQ(counters.keys_left_faulty, faulty_elsewhere.size());
 
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const ReplicaReply read = ask_replica(1, keys[i], ReadRequest{});
-    ASSERT_EQ(read.error, ErrorCode::ok) << i;
+    const bool is_faulty = faulty_elsewhere.contains(keys[i].token);
+    ASSERT_EQ(read.error, is_faulty ? ErrorCode::storage_corrupt : ErrorCode::ok) << i;
+    if (is_faulty) continue;
     ASSERT_EQ(read.record.has_value() ? read.record.ballot.round : 0, newest[i]) << i;
     if (newest[i] == 0) continue;
     ASSERT_EQ(read.record.value.view(), value_of_round(newest[i]).value.view()) << i;
@@ -95,7 +108,7 @@ TEST_F(DamagedCopies, GiveNoVoteAndTheirSenderIsNamed) {
   ASSERT_TRUE(ask_replica(3, key, AcceptRequest{value_of_round(1)}).granted);
   boot(1, true);
   RecoveryCounters counters;
-  for (const std::size_t bytes_left : {0, 9, 10, 100}) {  // of a frame of ten, and the record
+  for (const std::size_t bytes_left : {1, 9, 10, 100}) {  // of a frame of ten, and the record
     change_copies_ = [bytes_left](Bytes& body) {
       CopyReply reply = decode_copy_reply(std::exchange(body, {})).value();
       for (CopiedRecord& record : reply.records) record.stored.resize(bytes_left);
@@ -157,17 +170,9 @@ TEST_F(DamagedKey, IsNotErasedForARecoveryOfItsOwnWhileItsRangeIsLost) {
   EXPECT_EQ(ask_replica(1, key, RestoreRequest{}).error, ErrorCode::storage_corrupt);
 }
 
-// Those two may have chosen a record that the third has never heard of.
-TEST_F(DamagedKey, AndARangeThatAnotherReplicaHasLostWaitForEachOther) {
-  const KeyName key = keys_of_range(1)[0];
-  for (const NodeId id : {1, 2}) ask_replica(id, key, AcceptRequest{value_of_round(1)});
-  Random random(1);
-  ASSERT_TRUE(members_[1]->disk.rot_stored_bit(record_storage_key(key), random));
-  RecoveryCounters counters;
+TEST_F(DamagedKey, CannotBeMendedFromAReplicaThatHasLostTheRange) {
   boot(1, true);
-  EXPECT_EQ(recover(counters).value().node, 2u);
-  EXPECT_NE(store(1).replica().memory_of(range_), RangeMemory::whole);
-  const CopyRequest request{1, range_, {{key.token, key.token}, {}, {}}, {}, {}};
+  const CopyRequest request{1, range_, {{range_, range_}, {}, {}}, {}, {}};
   const auto ask = [&](auto done) { store(1).copies().on_copy(request, done); };
   EXPECT_EQ(await<Result<Bytes>>(ask).error().code, ErrorCode::replica_recovering);
 }

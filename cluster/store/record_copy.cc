@@ -77,9 +77,8 @@ Result<Bytes> copy_records(storage::BlockingReader& reader, const CopyRequest& r
       reader, request.span, [&](const KeyName& name, ByteView key, ByteView stored) {
         if (!storage::open_record(key, stored, record_version_max)) {
           faulty = name;
-          return false;
-        }
-        if (known.contains(mark_of(stored))) {
+          stored = {};
+        } else if (known.contains(mark_of(stored))) {
           met.insert(mark_of(stored));
           return true;
         }
@@ -90,7 +89,6 @@ Result<Bytes> copy_records(storage::BlockingReader& reader, const CopyRequest& r
         return bytes < copy_limit::bytes && reply.records.size() < copy_limit::records;
       });
   if (!stopped_at) return std::unexpected(stopped_at.error());
-  if (faulty) return fail(ErrorCode::storage_corrupt, "a record here cannot be read either");
   reply.stopped_at = has_no_room ? place_of(reply.records.back().key) : *std::move(stopped_at);
   std::ranges::copy_if(request.known, std::back_inserter(reply.missing),
                        [&met](RecordMark mark) { return !met.contains(mark); });
@@ -104,10 +102,15 @@ Result<CopiedPage> open_copies(ByteView body) {
   if (!reply) return std::unexpected(std::move(reply.error()));
   CopiedPage page{.purge_floor = reply->purge_floor,
                   .records = {},
+                  .faulty = {},
                   .missing = std::move(reply->missing),
                   .stopped_at = std::move(reply->stopped_at)};
   page.records.reserve(reply->records.size());
   for (CopiedRecord& copied : reply->records) {
+    if (copied.stored.empty()) {
+      page.faulty.push_back(std::move(copied.key));
+      continue;
+    }
     const SharedBytes stored(std::move(copied.stored));
     auto opened = open_stored(copied.key, stored.view(), stored);
     if (!opened) return std::unexpected(std::move(opened.error()));

@@ -23,9 +23,8 @@ struct OwnPage {
 };
 Result<OwnPage> list_own(storage::BlockingReader& reader, const RecordSpan& span);
 
-/// The encoded answer to `request`, but for the purge floor. If something in the span cannot be
-/// read there is no answer: nobody can say what a replica has forgotten. `faulty` is one such key
-/// then.
+/// The encoded answer to `request`, but for the purge floor. A record that cannot be read is in it
+/// without bytes; `faulty` is one such key then.
 Result<Bytes> copy_records(storage::BlockingReader& reader, const CopyRequest& request,
                            std::optional<KeyName>& faulty);
 
@@ -38,6 +37,7 @@ struct OpenedCopy {
 struct CopiedPage {
   Ballot purge_floor;
   std::vector<OpenedCopy> records;
+  std::vector<KeyName> faulty;  // there
   std::vector<RecordMark> missing;
   std::optional<RecordPlace> stopped_at;
 };

@@ -118,8 +118,11 @@ void Recoveries::begin(const Loss& loss) {
 }
 
 void Recoveries::end(const Loss& loss, std::optional<RangeRecovery::Failure> failure) {
+  const std::vector<Token> left_faulty = running_.at(loss)->left_faulty();
   running_.erase(loss);
-  if (failure) {
+  if (failure && failure->is_held_up) {
+    hold_up(loss, failure->error);
+  } else if (failure) {
     waiting_[loss] = {executor_.now() + options_.retry_delay, failure->node};
     std::string why =
         "lost data cannot be brought back yet, trying again: " + failure->error.message();
@@ -127,6 +130,8 @@ void Recoveries::end(const Loss& loss, std::optional<RangeRecovery::Failure> fai
     last_said_ = std::move(why);
   } else {
     last_said_.clear();
+    held_up_.erase(loss);
+    for (const Token token : left_faulty) recover_keys(loss.range, token);
   }
   if (!failure && !loss.part && progress().ranges_left == 0) {
     say_("all " + std::to_string(std::exchange(ranges_lost_, 0)) +
@@ -136,6 +141,18 @@ void Recoveries::end(const Loss& loss, std::optional<RangeRecovery::Failure> fai
   run_soon();
 }
 
+void Recoveries::hold_up(const Loss& loss, const Error& why) {
+  const auto [place, is_new] = held_up_.try_emplace(loss, options_.retry_delay);
+  Duration& delay = place->second;
+  if (is_new) {
+    say_("a key cannot be mended: " + why.detail +
+         ". It is unavailable unless the remaining replicas are a majority");
+  } else {
+    delay = std::min(2 * delay, options_.held_up_delay_max);
+  }
+  waiting_[loss] = {executor_.now() + delay};
+}
+
 std::uint64_t Recoveries::parts_of(RangeToken range) const {
   const Arc arc = store_.ring().arc_of(store_.ring().range_ending_at(range).value());
   return part_of_ring(arc.end - arc.start - 1);
@@ -143,6 +160,7 @@ std::uint64_t Recoveries::parts_of(RangeToken range) const {
 
 RecoveryProgress Recoveries::progress() const {
   RecoveryProgress progress{.ranges_lost = ranges_lost_, .parts_lost = parts_lost_};
+  progress.keys_held_up = held_up_.size();
   for (const auto& [loss, waiting] : waiting_) {
     if (waiting.for_node != 0) ++progress.waits_for[waiting.for_node];
     if (loss.part) {

@@ -22,6 +22,9 @@ namespace grey::cluster {
 struct RecoveryOptions {
   std::size_t at_once_max = 4;
   Duration retry_delay = std::chrono::seconds(1);
+  /// It doubles up to this for a key that is faulty elsewhere, too: that may be for good, and each
+  /// try costs the range's home its promise.
+  Duration held_up_delay_max = std::chrono::hours(1);
   [[no_unique_address]] PlantedBugs bugs;
 };
 
@@ -32,6 +35,7 @@ struct RecoveryProgress {
   std::uint64_t parts_lost = 0;
   std::uint64_t parts_left = 0;
   std::size_t keys_left = 0;                     // faulty ones that are known
+  std::size_t keys_held_up = 0;                  // of those: faulty at another replica, too
   std::map<NodeId, std::size_t> waits_for = {};  // recoveries, by the node that did not answer
 };
 
@@ -79,6 +83,7 @@ class Recoveries {
   void run();
   void begin(const Loss& loss);
   void end(const Loss& loss, std::optional<RangeRecovery::Failure> failure);
+  void hold_up(const Loss& loss, const Error& why);
   std::uint64_t parts_of(RangeToken range) const;
 
   StoreNode& store_;
@@ -89,6 +94,7 @@ class Recoveries {
   const RecoveryOptions options_;
   std::map<Loss, Waiting> waiting_;
   std::map<Loss, std::unique_ptr<RangeRecovery>> running_;
+  std::map<Loss, Duration> held_up_;  // of the waiting and the running ones: their last delay
   std::size_t ranges_lost_ = 0;
   std::uint64_t parts_lost_ = 0;
   std::string last_said_;

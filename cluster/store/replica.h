@@ -252,6 +252,7 @@ class Replica {
   static void take_state(Entry& entry, StoredKey& stored);
   void take_value(Entry& entry, StoredKey& stored);
   void on_loaded(ByteView packed);
+  void refuse_once_durable(const Entry& entry);
   void serve_waiting(ByteView packed);
   void keep_waiting(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   bool overloaded_by(const ReplicaRequest& request) const noexcept;
@@ -262,6 +263,7 @@ class Replica {
   void serve_restore(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   void store(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   BatchNumber write_range(RangeToken range, const RangeState& state);
+  void make_faulty(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply);
   void write_faulty_record(Entry& entry);
   void erase(Entry& entry, RangeToken range);
   void load_lives(std::move_only_function<void(Status)> done);

@@ -132,7 +132,11 @@ void Replica::take_loaded(StoredKey& stored) {
   }
   cached_bytes_ += size_of(entry);
   if (entry.load_error == ErrorCode::ok) return on_loaded(stored.name.packed);
-  // The entry will go, and the disk has to have all of it by then.
+  refuse_once_durable(entry);
+}
+
+// The entry will go, and the disk has to have all of it by then.
+void Replica::refuse_once_durable(const Entry& entry) {
   gate(entry.changed_in, {},
        [this, packed = entry.key.packed](const ReplicaReply&) { on_loaded(packed); });
 }

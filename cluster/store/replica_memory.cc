@@ -167,23 +167,45 @@ void Replica::regain(RangeToken range, const Ballot& purge_floor, Task done) {
 // Whatever has a vote must not be changed by what others hold: it may have promised not to accept
 // that.
 void Replica::serve_restore(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply) {
-  if (entry.load_error == ErrorCode::storage_corrupt && mendable_.contains(entry.key.token)) {
+  const bool is_faulty_here = entry.load_error == ErrorCode::storage_corrupt;
+  if (entry.load_error != ErrorCode::ok && !is_faulty_here) {
+    return refuse(entry.load_error, std::move(reply));
+  }
+  if (std::get<RestoreRequest>(request.body).is_faulty) {
+    return make_faulty(entry, request, std::move(reply));
+  }
+  if (is_faulty_here) {
+    if (!mendable_.contains(entry.key.token)) return refuse(entry.load_error, std::move(reply));
     end_mending(entry.key.token);
     entry.load_error = ErrorCode::ok;
     erase(entry, request.range);
     // That comes to the disk after this batch. A crash in between must not make the key absent.
     if (is_large(value_bytes_of(request))) write_faulty_record(entry);
-  } else if (entry.load_error != ErrorCode::ok) {
-    return refuse(entry.load_error, std::move(reply));
   } else if (memory_of(request.range) != RangeMemory::fenced) {
     return gate(entry.changed_in, {}, std::move(reply));
   }
   store(entry, request, std::move(reply));
 }
 
-// Nothing at all is no sound record to anybody who reads it.
+void Replica::make_faulty(Entry& entry, const ReplicaRequest& request, ReplyCallback&& reply) {
+  if (memory_of(request.range) != RangeMemory::fenced) {
+    return refuse(ErrorCode::storage_corrupt, std::move(reply));
+  }
+  erase(entry, request.range);
+  write_faulty_record(entry);
+  entry.load_error = ErrorCode::storage_corrupt;
+  // It goes the way of a key that a read has found to be faulty, but not before the disk says so.
+  ++entry.calls_open;
+  keep_waiting(entry, {request.epoch, request.range, request.key, ReadRequest{}},
+               [reply = std::move(reply)](const ReplicaReply&) mutable { reply({}); });
+  refuse_once_durable(entry);
+}
+
+// Nothing at all is no sound record to anybody who reads it. Without its name a listing would take
+// the key for absent.
 void Replica::write_faulty_record(Entry& entry) {
   open_batch_.put(record_storage_key(entry.key), {});
+  open_batch_.put(index_storage_key(entry.key), {});
   entry.changed_in = join_batch();
 }
 

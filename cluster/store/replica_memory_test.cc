@@ -144,11 +144,52 @@ TEST_F(ReplicaMemory, AKeyIsFaultyOrMendedWheneverThePowerGoes) {
       is_mended = mending->reply.has_value();
       crash();
       const ReplicaReply reply = answer(read(key));
+      ASSERT_TRUE(stored(index_storage_key(name_of(key)))) << "a listing would take it for absent";
       if (!is_mended && reply.error == ErrorCode::storage_corrupt) continue;
       ASSERT_EQ(reply.record.ballot, at(3)) << "after " << tasks << " tasks";
     }
     EXPECT_GT(tasks, 5) << "there were moments to try";
   }
+}
+
+TEST_F(ReplicaMemory, AKeyThatVotesIsNotMadeFaulty) {
+  answer(accept("k", at(1)));
+  EXPECT_NE(answer(ask("k", RestoreRequest{{}, true})).error, ErrorCode::ok);
+  EXPECT_EQ(answer(read("k")).record.ballot, at(1));
+}
+
+// It may be sound: of a newer version, or on a device that has failed to give it.
+TEST_F(ReplicaMemory, NorIsOneWhoseRecordCannotBeJudged) {
+  answer(accept("k", at(1)));
+  reboot();
+  forget();
+  fence(at(5));
+  disk_.options().read_io_error_chance = 1;
+  EXPECT_EQ(answer(ask("k", RestoreRequest{{}, true})).error, ErrorCode::storage_io);
+  disk_.options().read_io_error_chance = 0;
+  regain();
+  EXPECT_EQ(held("k").ballot, at(1));
+}
+
+// Whoever read the disk too early would bring the old record back into memory.
+TEST_F(ReplicaMemory, AKeyThatIsMadeFaultyIsSoAtOnceAndForGood) {
+  answer(accept("k", at(1)));
+  reboot();
+  forget();
+  fence(at(5));
+  disk_.options().sync_stall_chance = 1;
+  disk_.options().sync_stall_min = disk_.options().sync_stall_max = std::chrono::seconds(1);
+  const Question made = ask("k", RestoreRequest{{}, true});
+  std::vector<Question> reads;
+  while (!made->reply) {
+    if (reads.size() < 100) reads.push_back(read("k"));
+    ASSERT_TRUE(executor_.run_one());
+  }
+  EXPECT_EQ(made->reply->error, ErrorCode::ok);
+  reads.push_back(read("k"));
+  for (const Question& read : reads) EXPECT_EQ(answer(read).error, ErrorCode::storage_corrupt);
+  crash();
+  EXPECT_EQ(answer(read("k")).error, ErrorCode::storage_corrupt);
 }
 
 TEST_F(ReplicaMemory, ARangeStateThatCannotBeReadIsALostRange) {
