@@ -95,7 +95,7 @@ ExitCode run_rebuild(const Context& context, const RebuildArguments& arguments) 
   view.now = view.first;
   ProgressLine progress(context.format());
   MonotonicTime heard = began;
-  while (!first || !view.now.done()) {
+  while (!first || !view.now.is_over()) {
     if (arguments.no_wait && first) break;
     std::this_thread::sleep_for(rebuild_look_interval);
     const auto state = look_at(**client, node->id);
@@ -131,7 +131,7 @@ void add_rebuild_command(CLI::App& app, Run& chosen) {
 A node whose disk was replaced gives no vote until it has everything back; the others go on meanwhile.
 It may be interrupted, and so may any of the nodes: what is there already is not sent again.
 Exit status 0: the node votes everywhere. 1: there is no such node. 2: it does not answer; what to do
-is said. 9: --no-wait, and it is not done.)");
+is said. 9: it is not done: with --no-wait, or because keys are damaged at another node, too.)");
   command->callback([&chosen, arguments] {
     chosen = [arguments](const Context& context) { return run_rebuild(context, *arguments); };
   });

@@ -2,8 +2,13 @@
 // while clients write, whoever is killed meanwhile; and it never votes from what it has forgotten.
 #include <filesystem>
 
+#include "cluster/register/record_codec.h"
+#include "cluster/ring/token.h"
+#include "storage/data_directory/data_directory.h"
+#include "storage/rocksdb/rocksdb_engine.h"
 #include "tests/cluster/history_clients.h"
 #include "tests/cluster/scene.h"
+#include "transport/select/make_transport.h"
 
 namespace grey::cluster_test {
 namespace {
@@ -59,6 +64,55 @@ TEST_F(Rebuild, ALostDiskIsReplacedWhileEverybodyIsKilledOnce) {
   clients.stop();
   EXPECT_EQ(clients.violation(), "");
   EXPECT_THAT(load.verify(), testing::IsEmpty());
+}
+
+/// Of a node that is down. Its files stay sound, as after a bit has flipped in its memory.
+void damage_record(const std::string& data_dir, const std::string& tenant, const std::string& key) {
+  const auto owner = storage::DataDirectory::inspect(data_dir).value().owner;
+  const auto directory = storage::DataDirectory::open(data_dir, owner).value();
+  const auto loop =
+      transport::make_transport(transport::TransportKind::automatic).value().transport;
+  const auto engine = storage::RocksDbEngine::open(directory.engine_path(), {}, *loop).value();
+  const auto name = cluster::KeyName::make(tenant, key, cluster::token_of(tenant, key));
+  storage::WriteBatch batch;
+  batch.put(cluster::record_storage_key(name), Bytes(100, 'x'));
+  engine->commit(std::move(batch), storage::Durability::sync, [&](const Status& status) {
+    EXPECT_TRUE(succeeded(status));
+    loop->stop();
+  });
+  loop->run();
+}
+
+// The two that have acknowledged the key's last value have both lost it.
+TEST_F(Rebuild, ARecordThatIsDamagedAtAnotherNodeCostsThatKeyAndNoOther) {
+  load::PutLoad load(client_, scene_.load_options("rebuild/"));
+  load.start();
+  ASSERT_TRUE(load.wait_for_more(10'000, patience));  // some in every range
+  load.stop();
+  boost::system::error_code error;
+  client_.put("k", "old", error, {.level = WriteLevel::all});
+  ASSERT_FALSE(error) << error.message();
+  ASSERT_TRUE(succeeded(scene_.cluster.kill(1)));
+  ASSERT_TRUE(eventually([&] { return client_.put("k", "new", error), !error; }));
+  ASSERT_TRUE(succeeded(scene_.cluster.replace(2)));
+  ASSERT_TRUE(succeeded(scene_.cluster.kill(3)));
+  damage_record(scene_.cluster.nodes()[2].data_dir, scene_.client_options().tenant, "k");
+  ASSERT_NO_FATAL_FAILURE(scene_.start_all());
+
+  ASSERT_TRUE(eventually([&] { return votes_everywhere(2); }, patience));
+  EXPECT_TRUE(eventually([&] { return figure(2, "recovery_keys_held_up") == 1u; }));
+  EXPECT_THAT(scene_.cluster.log_tail(2, 100),
+              testing::HasSubstr("key=\"k\" is damaged at node 3"));
+  // With the third away, every answer needs the new disk.
+  ASSERT_NO_FATAL_FAILURE(restart(2));
+  ASSERT_TRUE(succeeded(scene_.cluster.kill(3)));
+  EXPECT_THAT(load.verify(), testing::IsEmpty());
+  client_.list("rebuild/", error);
+  EXPECT_FALSE(error) << error.message();
+  const GetResult got = client_.get("k", error, {.timeout = seconds(2)});
+  EXPECT_TRUE(error) << got.value;
+  client_.list("k", error, {.timeout = seconds(2)});
+  EXPECT_TRUE(error) << "it is neither absent nor old";
 }
 
 class RebuildAtTheLimit : public Rebuild {

@@ -25,6 +25,10 @@ std::uint64_t bytes_per_s(const RebuildView& view) {
   return ms == 0 ? 0 : (view.now.bytes - std::min(view.first.bytes, view.now.bytes)) * 1000 / ms;
 }
 
+std::string counted(std::uint64_t count, const char* noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
 std::string nodes_text(const std::vector<std::uint32_t>& nodes) {
   std::string out = nodes.size() == 1 ? "node " : "nodes ";
   for (const std::uint32_t node : nodes) {
@@ -57,6 +61,7 @@ RebuildState rebuild_state_of(const Json& document) {
   state.parts_lost = number("recovery_parts_lost");
   state.parts_left = number("recovery_parts_left");
   state.keys_left = number("recovery_keys_left");
+  state.keys_held_up = number("recovery_keys_held_up");
   state.records = number("recovered_records");
   state.bytes = number("recovered_bytes");
   for (const auto& [name, count] : counters->items()) {
@@ -94,6 +99,7 @@ std::string print_rebuild(const RebuildView& view, OutputFormat format) {
                  {"complete", now.done()},
                  {"ranges_left", now.ranges_left},
                  {"keys_left", now.keys_left},
+                 {"keys_held_up", now.keys_held_up},
                  {"records", now.records},
                  {"bytes", now.bytes},
                  {"took_s", static_cast<double>(view.elapsed.count()) / 1000},
@@ -102,8 +108,15 @@ std::string print_rebuild(const RebuildView& view, OutputFormat format) {
                 format);
   }
   const std::string node = "node " + std::to_string(view.node);
+  if (now.is_over() && !now.done()) {
+    return node + " votes in all of its ranges, but not on " + counted(now.keys_held_up, "key") +
+           " that another node cannot read either.\nIts log names them: look for \"cannot be "
+           "mended\".\n";
+  }
   if (!now.done()) {
-    std::string out = node + " has no vote yet in " + std::to_string(now.ranges_left) + " ranges";
+    std::string out = node + " has no vote yet " +
+                      (now.ranges_left > 0 ? "in " + counted(now.ranges_left, "range")
+                                           : "on " + counted(now.keys_left, "key"));
     if (!now.waits_for.empty()) out += "; it waits for " + nodes_text(now.waits_for);
     return out + "\n";
   }

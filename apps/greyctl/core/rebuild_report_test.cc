@@ -56,5 +56,24 @@ TEST(RebuildReport, TheEndIsSaidForPeopleAndPrograms) {
             "node 2 has all of its data and votes everywhere\n");
 }
 
+TEST(RebuildReport, KeysThatAreDamagedElsewhereTooAreNotWaitedFor) {
+  const auto with_keys = [](unsigned left, unsigned held_up) {
+    return rebuild_state_of(
+        {{"counters", {{"recovery_keys_left", left}, {"recovery_keys_held_up", held_up}}}});
+  };
+  const RebuildView mending{2, {}, with_keys(2, 1), {}};
+  EXPECT_FALSE(mending.now.is_over());
+  EXPECT_EQ(print_rebuild(mending, OutputFormat::table), "node 2 has no vote yet on 2 keys\n");
+  RebuildView held_up{2, {}, with_keys(1, 1), {}};
+  EXPECT_TRUE(held_up.now.is_over());
+  EXPECT_TRUE(print_rebuild(held_up, OutputFormat::table)
+                  .starts_with("node 2 votes in all of its ranges, but not on 1 key that"));
+  const Json json = Json::parse(print_rebuild(held_up, OutputFormat::json));
+  EXPECT_EQ(json["complete"], false);
+  EXPECT_EQ(json["keys_held_up"], 1);
+  held_up.now.ranges_left = 1;
+  EXPECT_FALSE(held_up.now.is_over());
+}
+
 }  // namespace
 }  // namespace grey::ctl
