@@ -11,6 +11,7 @@ void Nemesis::start() {
   schedule_next();
   if (profile_.clock_jump_interval_max > Duration(0)) schedule_clock_jump();
   if (profile_.rot_interval_max > Duration(0)) schedule_rot();
+  if (profile_.passing_damage_interval_max > Duration(0)) schedule_passing_damage();
 }
 
 void Nemesis::crash_again_and_again(SimulatedNode& node, std::uint64_t times) {
@@ -48,6 +49,18 @@ void Nemesis::schedule_rot() {
         counters_.records_rotten += nodes_.front()->damage().rot(key, random_) ? 1 : 0;
         schedule_rot();
       });
+}
+
+void Nemesis::schedule_passing_damage() {
+  const Duration delay = random_.between(Duration(1), profile_.passing_damage_interval_max);
+  world_.schedule_at(world_.now() + delay, [this] {
+    if (!active_) return;
+    PassingDamage& damage = nodes_[random_.below(nodes_.size())]->passing_damage();
+    if (random_.chance(0.3)) damage.end();
+    const auto key = key_name(static_cast<std::uint32_t>(random_.below(profile_.keys)));
+    if (random_.chance(0.5)) counters_.records_rotten += damage.begin(key, random_) ? 1 : 0;
+    schedule_passing_damage();
+  });
 }
 
 void Nemesis::schedule_next() {

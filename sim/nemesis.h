@@ -33,7 +33,7 @@ class Nemesis {
       : world_(world), nodes_(nodes), profile_(profile), random_(random) {}
 
   void start();
-  /// No more faults; everything that is broken is mended at once.
+  /// No more faults; everything that is broken is mended at once, but for passing damage.
   void stop_and_heal();
   const NemesisCounters& counters() const noexcept { return counters_; }
 
@@ -42,6 +42,7 @@ class Nemesis {
   void schedule_next();
   void schedule_clock_jump();
   void schedule_rot();
+  void schedule_passing_damage();
   void restart_later(SimulatedNode& node);
   /// So many more times it dies soon after its start.
   void crash_again_and_again(SimulatedNode& node, std::uint64_t times);

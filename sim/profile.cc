@@ -84,6 +84,13 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
     p->rot_interval_max = random.between(Duration(milliseconds(2)), Duration(milliseconds(200)));
     return p;
   }
+  if (kind == "twofold") {
+    auto p = one_of({"hostile", "purge", "memory", "home", "wide", "busy", "evicting"});
+    p->disk_fault_share = 0.3 + 0.7 * random.unit();
+    p->passing_damage_interval_max =
+        random.between(Duration(milliseconds(20)), Duration(milliseconds(500)));
+    return p;
+  }
   if (kind == "leaves") {
     auto p = one_of({"hostile", "purge", "memory", "wide", "busy"});
     p->leaf_rest_period = random.between(Duration(milliseconds(1)), Duration(milliseconds(100)));

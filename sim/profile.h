@@ -75,6 +75,8 @@ struct Profile {
   /// Time between two bits that flip on the first node's disk, also while it runs; zero: none. No
   /// other disk may be damaged then.
   Duration rot_interval_max{};
+  /// Time between two records, of any node, that cannot be read for a while; zero: none.
+  Duration passing_damage_interval_max{};
   std::size_t cache_bytes_max = 64u << 20;
   bool is_evicting = false;   // the cache keeps states without their values, however small
   bool is_soon_busy = false;  // one write makes a range so (cluster/store/busy_ranges.h)
@@ -109,7 +111,8 @@ struct Profile {
   /// reading; "cramped": writes wait for room; "swamped": replicas refuse; "forgetful": homes drop
   /// their marks; "evicting": replicas keep states without values; "leaves": those go to the disk
   /// and off it all the time, and may have many keys; "rotting": one node's records are damaged
-  /// while it uses and mends them. Empty for an unknown kind.
+  /// while it uses and mends them; "twofold": records cannot be read for a while, at any node,
+  /// while another has lost its disk. Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

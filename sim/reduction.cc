@@ -19,7 +19,7 @@ constexpr Part parts[] = {
     {"disk",
      [](Profile& p) {
        p.disk_fault_share = p.disk_error_chance = 0;
-       p.rot_interval_max = {};
+       p.rot_interval_max = p.passing_damage_interval_max = {};
      }},
     {"stall", [](Profile& p) { p.sync_stall_chance = 0; }},
     {"loss", [](Profile& p) { p.messages.loss_chance = 0; }},

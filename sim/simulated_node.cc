@@ -5,6 +5,8 @@
 
 #include "base/check.h"
 #include "cluster/node/peer_messages.h"
+#include "cluster/register/record_codec.h"
+#include "sim/message_runner.h"
 
 namespace grey::sim {
 
@@ -111,7 +113,9 @@ void SimulatedNode::boot() {
   cluster::RecoveryPeers& recovery_peers = *this;
   recoveries_ = std::make_unique<cluster::Recoveries>(
       *node_, recovery_peers, executor, *engine_, [](const std::string&) {},
-      cluster::RecoveryOptions{.retry_delay = std::chrono::milliseconds(100), .bugs = bugs_});
+      cluster::RecoveryOptions{.retry_delay = std::chrono::milliseconds(100),
+                               .held_up_delay_max = std::chrono::seconds(1),
+                               .bugs = bugs_});
   scrubber_ = std::make_unique<cluster::RecordScrubber>(
       *node_, executor, *engine_, [](const std::string&) {},
       cluster::RecordScrubOptions{.interval = std::chrono::milliseconds(500),
@@ -210,6 +214,7 @@ void SimulatedNode::crash() {
   const cluster::RecoveryCounters& life = recoveries_->counters();
   recovered_.ranges += life.ranges;
   recovered_.keys += life.keys;
+  recovered_.keys_left_faulty += life.keys_left_faulty;
   recovered_.records += life.records;
   earlier_paced_writes_ = paced_writes();
   scrubber_.reset();
@@ -247,7 +252,16 @@ bool SimulatedNode::roll_back_disk() {
 }
 
 bool SimulatedNode::has_whole_memory() const {
-  return !memory_lost_ && ready() && !node_->replica().has_lost_ranges() && damage_.is_healed();
+  return !memory_lost_ && ready() && !node_->replica().has_lost_ranges() && damage_.is_healed() &&
+         !has_empty_record();
+}
+
+bool SimulatedNode::has_empty_record() const {
+  for (std::uint32_t key = 0; key < profile_.keys; ++key) {
+    const Bytes* const stored = disk_.durable(cluster::record_storage_key(key_name(key)));
+    if (stored != nullptr && stored->empty()) return true;
+  }
+  return false;
 }
 
 // ---- messages ---------------------------------------------------------------------------------

@@ -14,6 +14,7 @@
 #include "cluster/store/recoveries.h"
 #include "cluster/store/store_node.h"
 #include "sim/message_network.h"
+#include "sim/passing_damage.h"
 #include "sim/profile.h"
 #include "sim/stored_damage.h"
 #include "sim/trace.h"
@@ -55,6 +56,8 @@ class SimulatedNode final : private cluster::PeerSender,
   bool roll_back_disk();
   /// Nobody is told of this.
   StoredDamage& damage() { return damage_; }
+  /// Of a node that runs, too. It does not count for has_whole_memory().
+  PassingDamage& passing_damage() { return passing_damage_; }
   /// Nothing is lost, or all of it has been brought back. Looks at the disk, if the node is down.
   bool has_whole_memory() const;
   /// The disk makes no more errors, and its replica is not swamped any more.
@@ -84,6 +87,8 @@ class SimulatedNode final : private cluster::PeerSender,
   bool reachable(NodeId node) const override;
   void answer(std::uint32_t method, ByteView body, cluster::ComparisonAnswers::Done done);
   void end_question(std::uint64_t id, const Result<ByteView>& answer);
+  /// It has made a record faulty itself, and that is not mended yet.
+  bool has_empty_record() const;
   void start_purges();
   void want_sums_now_and_then();
   /// The storage has failed: the process ends itself, and is started again.
@@ -113,6 +118,7 @@ class SimulatedNode final : private cluster::PeerSender,
   Random random_;
   storage::MemoryDisk disk_;
   StoredDamage damage_;
+  PassingDamage passing_damage_{disk_};
   std::unique_ptr<storage::MemoryEngine> engine_;
   std::unique_ptr<cluster::StoreNode> node_;
   std::unique_ptr<cluster::RangeComparer> comparer_;

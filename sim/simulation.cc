@@ -238,7 +238,20 @@ class Run {
     quiet.slow_chance = 0;
     network_.set_manners(quiet);
     world_.run_for(std::chrono::seconds(5));
-    read_everything();
+    if (profile_.passing_damage_interval_max > Duration(0)) end_passing_damage();
+    if (report_.violation.empty()) read_everything();
+  }
+
+  // Records that cannot be read keep no range from coming back.
+  void end_passing_damage() {
+    const auto has_all_ranges = [](const auto& node) {
+      return node->ready() && !node->store().replica().has_lost_ranges();
+    };
+    if (!world_.run_until([&] { return std::ranges::all_of(nodes_, has_all_ranges); },
+                          std::chrono::seconds(30))) {
+      report_.violation = "a range is not back, as a record of it cannot be read";
+    }
+    for (const auto& node : nodes_) node->passing_damage().end();
   }
 
   void read_everything() {
@@ -272,6 +285,7 @@ class Run {
       report_.disks += node->disk().counters();
       report_.ranges_recovered += node->recovered().ranges;
       report_.keys_recovered += node->recovered().keys;
+      report_.keys_left_faulty += node->recovered().keys_left_faulty;
     }
     if (trace_) report_.trace = trace_->to_string(report_.history);
     report_.event_hash = hash_of(report_.history, world_.hash());
@@ -308,7 +322,7 @@ Result<RunReport> run_simulation(const RunOptions& options) {
     return fail(ErrorCode::usage, "unknown profile '" + options.profile +
                                       "'; there are calm, hostile, contention, expiry, repair, "
                                       "purge, memory, home, wide, busy, cramped, swamped, "
-                                      "forgetful, evicting, rotting and leaves");
+                                      "forgetful, evicting, rotting, twofold and leaves");
   }
   options.reduction.apply(*profile);
   return Run(options, *std::move(profile), random).run();

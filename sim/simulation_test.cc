@@ -57,6 +57,7 @@ std::vector<Block> blocks() {
     out.push_back({"forgetful", i, seeds_per_block / 5});
     out.push_back({"evicting", i, seeds_per_block / 5});
     out.push_back({"rotting", i, seeds_per_block / 5});
+    out.push_back({"twofold", i, seeds_per_block / 5});
   }
   for (std::uint64_t i = 0; i < 4; ++i) out.push_back({"leaves", i, seeds_per_block / 10});
   out.push_back({"calm", 0});
@@ -86,6 +87,16 @@ TEST(Simulation, InMostCrampedRunsWritesWaitForRoom) {
     runs_with_waits += run->paced_writes > 0 ? 1 : 0;
   }
   EXPECT_GT(runs_with_waits, 10);
+}
+
+TEST(Simulation, InManyTwofoldRunsARangeComesBackWithoutAKey) {
+  int runs = 0;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const auto run = run_simulation({.seed = seed, .profile = "twofold", .bugs = {}});
+    ASSERT_TRUE(run.has_value());
+    runs += run->keys_left_faulty > 0 ? 1 : 0;
+  }
+  EXPECT_GE(runs, 5);
 }
 
 TEST(Simulation, InRunsOfLeavesTheAuditMeetsSome) {

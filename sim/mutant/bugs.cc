@@ -49,6 +49,7 @@ static constexpr BugEntry bugs[] = {
     {PlantedBug::resolve_on_agreement, "resolve_on_agreement", 15, "contention"},
     {PlantedBug::faulty_record_is_absent, "faulty_record_is_absent", 16, "memory"},
     {PlantedBug::mending_erases_new_votes, "mending_erases_new_votes", 16, "rotting"},
+    {PlantedBug::faulty_copy_passed_over, "faulty_copy_passed_over", 17, "twofold"},
     {PlantedBug::votes_while_recovering, "votes_while_recovering", 16, "memory"},
     {PlantedBug::recovers_without_copying, "recovers_without_copying", 16, "memory"},
     {PlantedBug::recovers_from_one_replica, "recovers_from_one_replica", 16, "memory"},
