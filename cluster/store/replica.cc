@@ -18,11 +18,14 @@ Bytes seal(ByteView key, Bytes payload, std::uint16_t version) {
   return payload;
 }
 
-// Nothing is further from the processor's cache. The last one was fetched the time before.
+// Nothing is further from the processor's cache. The last one was fetched the time before; its
+// value goes if it has at least so many bytes.
 template <typename Entry>
-[[gnu::always_inline]] inline void prefetch_next_to_go(const std::list<Entry>& entries) {
+[[gnu::always_inline]] inline void prefetch_next_to_go(const std::list<Entry>& entries,
+                                                       std::size_t value_bytes_min) {
   if (entries.size() < 2) return;
-  entries.back().state.accepted.value.fetch_owners();
+  const SharedBytes& value = entries.back().state.accepted.value;
+  if (value.size() >= value_bytes_min) value.fetch_owners();
   prefetch(*std::prev(entries.end(), 2));
 }
 
@@ -263,18 +266,33 @@ void Replica::write_record(Entry& entry, bool created, RangeToken range) {
   entry.changed_in = join_batch();
 }
 
-// In a busy range the key may only seem to be new. A name that is known went with this batch or an
-// earlier one, so it is durable no later than the record.
+// In a busy range the key may only seem to be new.
 void Replica::write_name(const KeyName& key, RangeToken range) {
-  if (busy_.is_busy(range) &&
-      (!written_names_.insert(key.packed) || options_.bugs.has(PlantedBug::unread_key_has_name))) {
-    ++counters_.names_spared;
-    return;
+  if (!busy_.is_busy(range)) return open_batch_.put(index_storage_key(key), {});
+  names_in_doubt_.push_back(key);
+  if (names_in_doubt_.size() == fetched_together_max) write_names_in_doubt();
+}
+
+// A name that is known went with this batch or an earlier one, so it is durable no later than the
+// record.
+void Replica::write_names_in_doubt() {
+  if (names_in_doubt_.empty()) return;
+  std::array<ByteView, fetched_together_max> names;
+  std::ranges::transform(names_in_doubt_, names.begin(),
+                         [](const KeyName& key) -> ByteView { return key.packed; });
+  const auto is_new = written_names_.insert(std::span(names).first(names_in_doubt_.size()));
+  for (std::size_t i = 0; i < names_in_doubt_.size(); ++i) {
+    if (is_new[i] && !options_.bugs.has(PlantedBug::unread_key_has_name)) {
+      open_batch_.put(index_storage_key(names_in_doubt_[i]), {});
+    } else {
+      ++counters_.names_spared;
+    }
   }
-  open_batch_.put(index_storage_key(key), {});
+  names_in_doubt_.clear();
 }
 
 void Replica::remove_name(const KeyName& key) {
+  write_names_in_doubt();  // or this one might come back behind its removal
   written_names_.erase(key.packed);
   open_batch_.remove(index_storage_key(key));
 }
@@ -316,6 +334,7 @@ void Replica::flush_soon() {
 void Replica::flush() {
   flush_posted_ = false;
   if (failed_) return;
+  write_names_in_doubt();
   leaves_.write_to(open_batch_);
   ++counters_.commits;
   const BatchNumber number = open_number_++;
@@ -433,7 +452,8 @@ void Replica::evict() {
     if (oldest == young_.begin() || old_bytes_ > max / 2) {
       if (old_.empty()) return;
       drop(old_.back());
-      prefetch_next_to_go(old_);
+      prefetch_next_to_go(old_, 1);
+      if (!old_.empty()) entries_.fetch_place(entries_.hash_of(old_.back().name()));
       continue;
     }
     Entry& entry = *std::prev(oldest);
@@ -443,7 +463,7 @@ void Replica::evict() {
       young_.splice(young_.begin(), young_, entry.place);
     } else {
       retire(entry);
-      prefetch_next_to_go(young_);
+      prefetch_next_to_go(young_, options_.value_kept_bytes + 1);
     }
   }
 }

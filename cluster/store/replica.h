@@ -275,6 +275,7 @@ class Replica {
   void write_promise(Entry& entry);
   void write_record(Entry& entry, bool created, RangeToken range);
   void write_name(const KeyName& key, RangeToken range);
+  void write_names_in_doubt();
   void drop_record(Entry& entry);
   void remove_name(const KeyName& key);
   void write_large_record(Entry& entry, bool created, RangeToken range, ReplicaReply&& answer,
@@ -340,7 +341,8 @@ class Replica {
   std::size_t old_bytes_ = 0;
 
   storage::WriteBatch open_batch_;
-  Bytes record_key_, sealed_;  // scratch
+  std::vector<KeyName> names_in_doubt_;  // of its records: the index may have them already
+  Bytes record_key_, sealed_;            // scratch
   bool flush_posted_ = false;
   BatchNumber open_number_ = 1;     // the batch being filled
   BatchNumber durable_number_ = 0;  // all up to here are on stable storage

@@ -10,22 +10,34 @@ static constexpr std::size_t segment_buckets_limit = 1024;
 // Of 8. Up to here hardly a name finds both of its buckets full.
 static constexpr std::size_t bucket_names_before_growth = 6;
 
-bool WrittenNames::insert(ByteView name) {
+// Each of them waits for memory twice; together they wait at the same time.
+std::bitset<fetched_together_max> WrittenNames::insert(std::span<const ByteView> names) {
   if (!std::exchange(has_begun_, true)) begin();
-  if (!hash_) return true;
-  const auto [segment, print] = place_of(name);
-  if (segment.find(print) != nullptr) return false;
-  if (segment.names >= bucket_names_before_growth * segment.buckets.size()) grow(segment);
-  segment.add(print);
-  return true;
+  std::bitset<fetched_together_max> is_new;
+  if (!hash_) return is_new.set();
+  std::array<Place, fetched_together_max> room;
+  for (std::size_t i = 0; i < names.size(); ++i) room.at(i) = place_of(names[i]);
+  const auto places = std::span(room).first(names.size());
+  for (const auto& [segment, print] : places) {
+    if (segment->buckets.empty()) continue;
+    for (const Bucket* const bucket : segment->buckets_of(print)) __builtin_prefetch(bucket);
+  }
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    const auto& [segment, print] = places[i];
+    if (segment->find(print) != nullptr) continue;
+    is_new.set(i);
+    if (segment->names >= bucket_names_before_growth * segment->buckets.size()) grow(*segment);
+    segment->add(print);
+  }
+  return is_new;
 }
 
 void WrittenNames::erase(ByteView name) noexcept {
   if (!hash_) return;
   const auto [segment, print] = place_of(name);
-  if (Fingerprint* const slot = segment.find(print)) {
+  if (Fingerprint* const slot = segment->find(print)) {
     *slot = 0;
-    --segment.names;
+    --segment->names;
   }
 }
 
@@ -39,7 +51,7 @@ void WrittenNames::begin() {
 
 WrittenNames::Place WrittenNames::place_of(ByteView name) noexcept {
   const Hash128 hash = hash_->of(name);
-  return {segments_[hash.high % segments_.size()], std::max<Fingerprint>(hash.low, 1)};
+  return {&segments_[hash.high % segments_.size()], std::max<Fingerprint>(hash.low, 1)};
 }
 
 void WrittenNames::grow(Segment& segment) {
@@ -62,9 +74,7 @@ std::array<WrittenNames::Bucket*, 2> WrittenNames::Segment::buckets_of(Fingerpri
 
 WrittenNames::Fingerprint* WrittenNames::Segment::find(Fingerprint print) noexcept {
   if (buckets.empty()) return nullptr;
-  const auto both = buckets_of(print);
-  __builtin_prefetch(both[1]);  // while the first is waited for
-  for (Bucket* const bucket : both) {
+  for (Bucket* const bucket : buckets_of(print)) {
     const auto slot = std::ranges::find(bucket->slots, print);
     if (slot != bucket->slots.end()) return &*slot;
   }

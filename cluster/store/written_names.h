@@ -9,12 +9,15 @@
 // Not thread-safe.
 #pragma once
 #include <array>
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/prefetch.h"
 #include "cluster/store/sip_hash.h"
 
 namespace grey::cluster {
@@ -29,8 +32,9 @@ class WrittenNames {
  public:
   explicit WrittenNames(const WrittenNamesOptions& options) : options_(options) {}
 
-  /// False if it knows the name already. Else the caller has to write it.
-  bool insert(ByteView name);
+  /// fetched_together_max names at most, one after the other. A name's bit is clear if it was known
+  /// already; else the caller has to write it.
+  std::bitset<fetched_together_max> insert(std::span<const ByteView> names);
   /// To be called for each name that leaves the index.
   void erase(ByteView name) noexcept;
 
@@ -54,7 +58,7 @@ class WrittenNames {
     std::size_t names = 0;
   };
   struct Place {
-    Segment& segment;
+    Segment* segment;
     Fingerprint print;
   };
 

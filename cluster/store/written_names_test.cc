@@ -10,10 +10,12 @@
 namespace grey::cluster {
 namespace {
 
+bool insert(WrittenNames& names, ByteView name) { return names.insert({&name, 1})[0]; }
+
 /// Of the numbers from `first` on, how many it did not know.
 int insert_numbers(WrittenNames& names, int first, int count) {
   int unknown = 0;
-  for (int i = first; i < first + count; ++i) unknown += names.insert(std::to_string(i)) ? 1 : 0;
+  for (int i = first; i < first + count; ++i) unknown += insert(names, std::to_string(i)) ? 1 : 0;
   return unknown;
 }
 
@@ -29,7 +31,7 @@ TEST(WrittenNames, KnowsNoNameThatIsNotInTheIndexAndKeepsItsBound) {
       if (random.chance(0.2)) {
         names.erase(name);
         index.erase(name);
-      } else if (names.insert(name)) {
+      } else if (insert(names, name)) {
         index.insert(name);
       } else {
         ASSERT_TRUE(index.contains(name)) << name;
@@ -38,6 +40,18 @@ TEST(WrittenNames, KnowsNoNameThatIsNotInTheIndexAndKeepsItsBound) {
       ASSERT_LE(names.memory_bytes(), bytes_max);
     }
     EXPECT_EQ(known > 0, bytes_max >= 64);
+  }
+}
+
+// Sixteen make the only segment grow twice.
+TEST(WrittenNames, SeveralAtOnceAreAsOneAfterTheOther) {
+  WrittenNames together({.bytes_max = 1'000}), singly({.bytes_max = 1'000});
+  Random random(1);
+  for (int step = 0; step < 500; ++step) {
+    std::vector<std::string> names(step == 0 ? 16 : random.below(17));
+    for (std::string& name : names) name = std::to_string(random.below(step % 2 == 0 ? 300 : 10));
+    const auto is_new = together.insert(std::vector<ByteView>(names.begin(), names.end()));
+    for (std::size_t i = 0; i < names.size(); ++i) ASSERT_EQ(is_new[i], insert(singly, names[i]));
   }
 }
 
