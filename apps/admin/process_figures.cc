@@ -23,7 +23,7 @@ std::uint64_t entries_in(const char* folder) {
 
 }  // namespace
 
-ProcessFigures read_process_figures(const std::string& data_dir) {
+ProcessFigures read_process_usage() {
   ProcessFigures out;
   rusage usage{};
   if (::getrusage(RUSAGE_SELF, &usage) == 0) {
@@ -38,6 +38,11 @@ ProcessFigures read_process_figures(const std::string& data_dir) {
     out.virtual_bytes = virtual_pages * page;
     out.resident_bytes = resident_pages * page;
   }
+  return out;
+}
+
+ProcessFigures read_process_figures(const std::string& data_dir) {
+  ProcessFigures out = read_process_usage();
   const std::uint64_t descriptors = entries_in("/proc/self/fd");
   out.open_descriptors = descriptors > 0 ? descriptors - 1 : 0;  // less the one that reads this
   rlimit limit{};

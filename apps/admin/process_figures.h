@@ -18,6 +18,8 @@ struct ProcessFigures {
   std::uint64_t data_total_bytes = 0;
 };
 
+/// Processor time and memory only, which takes microseconds.
+ProcessFigures read_process_usage();
 ProcessFigures read_process_figures(const std::string& data_dir);
 
 }  // namespace grey::admin

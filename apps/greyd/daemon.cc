@@ -15,6 +15,7 @@
 
 #include "apps/greyd/admin.h"
 #include "apps/greyd/descriptors.h"
+#include "apps/greyd/heap_trimmer.h"
 #include "apps/greyd/process.h"
 #include "apps/logging/node_log.h"
 #include "apps/node_disk/database.h"
@@ -286,6 +287,7 @@ Status run(cluster::NodeConfig config, const NodeSecrets& secrets) {
     log.logger().error("{}", spare_descriptors.error().message());
     return std::unexpected(spare_descriptors.error());
   }
+  const std::jthread heap_trimmer = start_heap_trimmer(config.memory_budget_bytes);
   Suspicion suspicion;
   while (true) {
     Status ended = live({config, secrets, signals, log, clock, *spare_descriptors}, suspicion);

@@ -228,6 +228,24 @@ TEST_F(Memory, AThousandConnectionsThatIdleAreCheap) {
   }
 }
 
+TEST_F(Memory, WhatLargeValuesHaveTakenGoesBackWhenTheNodeIsIdle) {
+  constexpr std::uint64_t value_bytes = 64 * mib;
+  ASSERT_NO_FATAL_FAILURE(start(4096 * mib, value_bytes, 100));
+  ASSERT_NO_FATAL_FAILURE(expect_served("before/"));
+  const auto memory = [&](const char* kind) {
+    return unruly::process_memory(node(target).pid, kind);
+  };
+  const std::uint64_t before = memory("VmRSS");
+  boost::system::error_code error;
+  client_->put("k", std::string(value_bytes, 'v'), error,
+               {.timeout = std::chrono::minutes(1), .level = WriteLevel::all});
+  ASSERT_FALSE(error) << error.message();
+  if (!memory_is_real) return;
+  EXPECT_GT(memory("VmHWM"), before + value_bytes * 3 / 4);
+  EXPECT_TRUE(eventually([&] { return memory("VmRSS") < before + value_bytes / 2; }))
+      << memory("VmRSS") << " bytes, " << before << " before";
+}
+
 // The state of a key used to keep the room of all requests that had waited for it to be loaded.
 TEST_F(Memory, BurstsOfGetsForKeysThatAreNotInMemoryLeaveNothingBehind) {
   ASSERT_NO_FATAL_FAILURE(start(128 * mib));
