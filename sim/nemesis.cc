@@ -6,6 +6,7 @@
 namespace grey::sim {
 
 void Nemesis::start() {
+  if (profile_.has_operator()) schedule_operator();
   if (profile_.fault_interval_max == Duration(0)) return;
   active_ = true;
   schedule_next();
@@ -63,6 +64,14 @@ void Nemesis::schedule_passing_damage() {
   });
 }
 
+void Nemesis::schedule_operator() {
+  constexpr Duration delay_max = std::chrono::milliseconds(100);
+  world_.schedule_at(world_.now() + random_.between(Duration(1), delay_max), [this] {
+    nodes_[random_.below(nodes_.size())]->accept_loss();
+    schedule_operator();
+  });
+}
+
 void Nemesis::schedule_next() {
   world_.schedule_at(world_.now() + random_.between(Duration(1), profile_.fault_interval_max),
                      [this] {
@@ -86,6 +95,8 @@ void Nemesis::strike() {
     node.resume();
     node.crash();
     if (random_.chance(profile_.disk_fault_share)) damage_disk(node);
+    if (profile_.mistrust_share > 0 && random_.chance(profile_.mistrust_share))
+      node.mistrust_disk();
     restart_later(node);
   } else if (lot.falls_on(profile_.sync_crash_weight)) {
     if (!node.running()) return;
@@ -127,7 +138,7 @@ void Nemesis::damage_disk(SimulatedNode& node) {
   }
   const auto key = key_name(static_cast<std::uint32_t>(random_.below(profile_.keys)));
   const auto other_key = key_name(static_cast<std::uint32_t>(random_.below(profile_.keys)));
-  switch (random_.below(4)) {
+  switch (random_.below(profile_.mistrust_share > 0 ? 2 : 4)) {
     case 0:
       ++counters_.disks_lost;
       node.lose_disk();

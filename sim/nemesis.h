@@ -43,6 +43,8 @@ class Nemesis {
   void schedule_clock_jump();
   void schedule_rot();
   void schedule_passing_damage();
+  /// It goes on when the faults have ended.
+  void schedule_operator();
   void restart_later(SimulatedNode& node);
   /// So many more times it dies soon after its start.
   void crash_again_and_again(SimulatedNode& node, std::uint64_t times);

@@ -91,6 +91,15 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
         random.between(Duration(milliseconds(20)), Duration(milliseconds(500)));
     return p;
   }
+  if (kind == "mistrusted" || kind == "stranded") {
+    auto p = one_of({"hostile", "purge", "memory", "home", "wide", "busy", "evicting"});
+    // With an operator at hand, two bad reads would be a loss that the history does not know of.
+    p->disk_error_chance = 0;
+    p->is_stranded = kind == "stranded";
+    p->disk_fault_share = p->is_stranded ? 0 : 0.3 + 0.7 * random.unit();
+    if (!p->is_stranded) p->mistrust_share = 0.2 + 0.8 * random.unit();
+    return p;
+  }
   if (kind == "leaves") {
     auto p = one_of({"hostile", "purge", "memory", "wide", "busy"});
     p->leaf_rest_period = random.between(Duration(milliseconds(1)), Duration(milliseconds(100)));

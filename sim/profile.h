@@ -77,6 +77,13 @@ struct Profile {
   Duration rot_interval_max{};
   /// Time between two records, of any node, that cannot be read for a while; zero: none.
   Duration passing_damage_interval_max{};
+  /// Of crashes, those after which the node is told that its disk is old, though it is not. Any
+  /// number of nodes may be, also while one has lost its disk; no record rots then.
+  double mistrust_share = 0;
+  /// Halfway through the run several nodes lose what they have (stranding.h).
+  bool is_stranded = false;
+  /// An operator accepts what is held up, at any node and any time.
+  bool has_operator() const { return mistrust_share > 0 || is_stranded; }
   std::size_t cache_bytes_max = 64u << 20;
   bool is_evicting = false;   // the cache keeps states without their values, however small
   bool is_soon_busy = false;  // one write makes a range so (cluster/store/busy_ranges.h)
@@ -112,7 +119,8 @@ struct Profile {
   /// their marks; "evicting": replicas keep states without values; "leaves": those go to the disk
   /// and off it all the time, and may have many keys; "rotting": one node's records are damaged
   /// while it uses and mends them; "twofold": records cannot be read for a while, at any node,
-  /// while another has lost its disk. Empty for an unknown kind.
+  /// while another has lost its disk; "mistrusted": several replicas give up their votes, and have
+  /// lost nothing; "stranded": they have. Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

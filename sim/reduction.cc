@@ -18,7 +18,8 @@ constexpr Part parts[] = {
     {"partition", [](Profile& p) { p.partition_weight = p.one_way_weight = 0; }},
     {"disk",
      [](Profile& p) {
-       p.disk_fault_share = p.disk_error_chance = 0;
+       p.disk_fault_share = p.disk_error_chance = p.mistrust_share = 0;
+       p.is_stranded = false;
        p.rot_interval_max = p.passing_damage_interval_max = {};
      }},
     {"stall", [](Profile& p) { p.sync_stall_chance = 0; }},

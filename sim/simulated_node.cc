@@ -133,7 +133,7 @@ void SimulatedNode::boot() {
     memory_lost_ = false;
     recoveries_->start();
     // Not in every life: what nobody looks for has to be met by requests.
-    if (profile_.rot_interval_max > Duration(0) ||
+    if (profile_.rot_interval_max > Duration(0) || profile_.is_stranded ||
         (profile_.disk_fault_share > 0 && incarnation_ % 3 == 0)) {
       scrubber_->start();
     }
@@ -210,11 +210,13 @@ void SimulatedNode::crash() {
   questions_.clear();
   purges_.reset();
   comparer_.reset();
-  if (profile_.disk_fault_share > 0 && random_.chance(0.3)) old_disk_.emplace(disk_.backup());
+  const bool keeps_backups = profile_.disk_fault_share > 0 || profile_.is_stranded;
+  if (keeps_backups && random_.chance(0.3)) old_disk_.emplace(disk_.backup());
   const cluster::RecoveryCounters& life = recoveries_->counters();
   recovered_.ranges += life.ranges;
   recovered_.keys += life.keys;
   recovered_.keys_left_faulty += life.keys_left_faulty;
+  recovered_.losses_accepted += life.losses_accepted;
   recovered_.records += life.records;
   earlier_paced_writes_ = paced_writes();
   scrubber_.reset();
@@ -222,6 +224,10 @@ void SimulatedNode::crash() {
   node_.reset();
   engine_.reset();
   world_.crash(id_, transport::sim::PeersSee::reset);
+}
+
+std::uint64_t SimulatedNode::losses_accepted() const {
+  return recovered_.losses_accepted + (running() ? recoveries_->counters().losses_accepted : 0);
 }
 
 std::uint64_t SimulatedNode::paced_writes() const {
@@ -249,6 +255,21 @@ bool SimulatedNode::roll_back_disk() {
   memory_lost_ = true;
   disk_.replace_contents(*std::exchange(old_disk_, std::nullopt));
   return true;
+}
+
+void SimulatedNode::mistrust_disk() {
+  GREY_CHECK(!running());
+  if (trace_ != nullptr) trace_->happened(id_, "does not trust its disk");
+  memory_lost_ = true;
+}
+
+void SimulatedNode::accept_loss() {
+  if (!ready()) return;
+  executor().post([this] {
+    const cluster::AcceptedLoss accepted = recoveries_->accept_loss();
+    if (trace_ != nullptr && accepted.ranges + accepted.keys > 0)
+      trace_->happened(id_, "accepts a loss");
+  });
 }
 
 bool SimulatedNode::has_whole_memory() const {

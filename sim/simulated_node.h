@@ -54,12 +54,16 @@ class SimulatedNode final : private cluster::PeerSender,
   void lose_disk();
   /// Back to what the disk held when the node went down some time ago. False if it never did.
   bool roll_back_disk();
+  /// Nothing is wrong with it.
+  void mistrust_disk();
   /// Nobody is told of this.
   StoredDamage& damage() { return damage_; }
   /// Of a node that runs, too. It does not count for has_whole_memory().
   PassingDamage& passing_damage() { return passing_damage_; }
   /// Nothing is lost, or all of it has been brought back. Looks at the disk, if the node is down.
   bool has_whole_memory() const;
+  /// As `greyd accept-loss`; nothing if the node does not serve.
+  void accept_loss();
   /// The disk makes no more errors, and its replica is not swamped any more.
   void end_faults();
 
@@ -74,6 +78,8 @@ class SimulatedNode final : private cluster::PeerSender,
   storage::MemoryDisk& disk() { return disk_; }
   std::uint64_t incarnation() const noexcept { return incarnation_; }
   const cluster::RecoveryCounters& recovered() const noexcept { return recovered_; }
+  /// Ranges and keys that have come back so, in all of its lives.
+  std::uint64_t losses_accepted() const;
   /// Writes that waited for room, in all of its lives.
   std::uint64_t paced_writes() const;
   void check_invariants() const;

@@ -12,6 +12,7 @@
 #include "sim/disk_audit.h"
 #include "sim/linearizability.h"
 #include "sim/message_runner.h"
+#include "sim/stranding.h"
 #include "sim/trace.h"
 #include "transport/sim/world.h"
 
@@ -72,9 +73,11 @@ class Run {
     for (auto& node : nodes_) node->boot();
     nemesis_.start();
     if (profile_.repair_interval_max > Duration(0)) repair_some();
-    std::size_t budget = profile_.operations;
-    for (auto& client : clients_) client->run(&budget);
-    drive(std::chrono::minutes(60));
+    if (profile_.is_stranded) {
+      run_clients_through_loss();
+    } else {
+      run_clients(profile_.operations);
+    }
     if (report_.violation.empty()) check_liveness();
     if (report_.violation.empty()) check_memory();
     if (report_.violation.empty()) check_convergence();
@@ -83,14 +86,35 @@ class Run {
       if (report_.violation.empty()) read_everything();  // nothing is back
     }
     if (report_.violation.empty()) check_leaves();
-    if (report_.violation.empty())
-      report_.violation = check_linearizability(report_.history, options_.checker);
+    if (report_.violation.empty()) {
+      report_.violation = check_linearizability(
+          profile_.is_stranded ? history_after_loss(report_.history, events_before_loss_)
+                               : report_.history,
+          options_.checker);
+    }
     if (report_.violation.empty()) report_.violation = votes_.finding();
     finish_report();
     return std::move(report_);
   }
 
  private:
+  void run_clients(std::size_t operations) {
+    budget_ = operations;
+    for (auto& client : clients_) client->run(&budget_);
+    drive(std::chrono::minutes(60));
+  }
+
+  void run_clients_through_loss() {
+    run_clients(profile_.operations / 2);
+    if (!report_.violation.empty()) return;
+    report_.violation = check_linearizability(report_.history, options_.checker);
+    if (!report_.violation.empty()) return;
+    events_before_loss_ = report_.history.size();
+    strand(nodes_, profile_.keys, random_);
+    votes_.forget_answers();
+    run_clients(profile_.operations / 2);
+  }
+
   bool clients_idle() const {
     for (const auto& client : clients_) {
       if (!client->idle()) return false;
@@ -239,6 +263,7 @@ class Run {
     network_.set_manners(quiet);
     world_.run_for(std::chrono::seconds(5));
     if (profile_.passing_damage_interval_max > Duration(0)) end_passing_damage();
+    if (profile_.has_operator()) check_memory();
     if (report_.violation.empty()) read_everything();
   }
 
@@ -285,6 +310,7 @@ class Run {
       report_.disks += node->disk().counters();
       report_.ranges_recovered += node->recovered().ranges;
       report_.keys_recovered += node->recovered().keys;
+      report_.losses_accepted += node->losses_accepted();
       report_.keys_left_faulty += node->recovered().keys_left_faulty;
     }
     if (trace_) report_.trace = trace_->to_string(report_.history);
@@ -295,6 +321,8 @@ class Run {
   Profile profile_;
   Random random_;
   RunReport report_;
+  std::size_t budget_ = 0;  // of operations that clients may still begin
+  std::size_t events_before_loss_ = 0;
   SharedKnowledge knowledge_;
   SharedBallots ballots_;
   transport::sim::World world_;
@@ -322,7 +350,8 @@ Result<RunReport> run_simulation(const RunOptions& options) {
     return fail(ErrorCode::usage, "unknown profile '" + options.profile +
                                       "'; there are calm, hostile, contention, expiry, repair, "
                                       "purge, memory, home, wide, busy, cramped, swamped, "
-                                      "forgetful, evicting, rotting, twofold and leaves");
+                                      "forgetful, evicting, rotting, twofold, mistrusted, "
+                                      "stranded and leaves");
   }
   options.reduction.apply(*profile);
   return Run(options, *std::move(profile), random).run();

@@ -44,6 +44,7 @@ struct RunReport {
   std::uint64_t ranges_recovered = 0;
   std::uint64_t keys_recovered = 0;
   std::uint64_t keys_left_faulty = 0;  // by recoveries of ranges
+  std::uint64_t losses_accepted = 0;   // ranges and keys
   std::uint64_t leaves_audited = 0;    // on disks, each time anew
   /// Empty if all is well; else what was violated, for people.
   std::string violation;

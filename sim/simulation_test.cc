@@ -58,6 +58,8 @@ std::vector<Block> blocks() {
     out.push_back({"evicting", i, seeds_per_block / 5});
     out.push_back({"rotting", i, seeds_per_block / 5});
     out.push_back({"twofold", i, seeds_per_block / 5});
+    out.push_back({"mistrusted", i, seeds_per_block / 5});
+    out.push_back({"stranded", i, seeds_per_block / 5});
   }
   for (std::uint64_t i = 0; i < 4; ++i) out.push_back({"leaves", i, seeds_per_block / 10});
   out.push_back({"calm", 0});
@@ -97,6 +99,18 @@ TEST(Simulation, InManyTwofoldRunsARangeComesBackWithoutAKey) {
     runs += run->keys_left_faulty > 0 ? 1 : 0;
   }
   EXPECT_GE(runs, 5);
+}
+
+TEST(Simulation, InMostRunsWithAnOperatorALossIsAccepted) {
+  for (const char* profile : {"mistrusted", "stranded"}) {
+    int runs = 0;
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+      runs += run_simulation({.seed = seed, .profile = profile, .bugs = {}})->losses_accepted > 0
+                  ? 1
+                  : 0;
+    }
+    EXPECT_GT(runs, 5) << profile;
+  }
 }
 
 TEST(Simulation, InRunsOfLeavesTheAuditMeetsSome) {

@@ -41,6 +41,12 @@ VoteAudit::Judge VoteAudit::on_request(NodeId replica, const cluster::ReplicaReq
   };
 }
 
+// In place: judges refer to the entries.
+void VoteAudit::forget_answers() {
+  for (auto& [name, key] : keys_) key = {};
+  for (auto& [place, promised] : range_promises_) promised = {};
+}
+
 void VoteAudit::note_accepted(Key& key, NodeId replica, const Ballot& ballot) const {
   std::set<NodeId>& voters = key.voters[ballot];
   voters.insert(replica);

@@ -32,6 +32,8 @@ class VoteAudit {
 
   /// `replica` gets `request` now, and is bound by the answers that it has given so far.
   Judge on_request(NodeId replica, const cluster::ReplicaRequest& request);
+  /// A loss will be accepted: no answer so far binds anybody.
+  void forget_answers();
   /// The first rule that was broken, for people; empty if none.
   const std::string& finding() const noexcept { return finding_; }
 

@@ -15,7 +15,8 @@ target_compile_definitions(grey-mutants PRIVATE GREY_PLANTED_BUGS)
 foreach(bug read_without_identity_round accept_ignores_promise promise_not_persisted
             in_doubt_by_last_attempt local_clock_hides_value repair_learns_unchosen
             purge_without_convergence purge_by_majority votes_while_recovering
-            faulty_copy_passed_over overtaken_by_unchosen overtaken_by_earlier unread_key_has_name)
+            faulty_copy_passed_over remains_passed_over
+            overtaken_by_unchosen overtaken_by_earlier unread_key_has_name)
   add_test(NAME Planted.${bug} COMMAND grey-mutants --bug ${bug} --seeds 500)
   set_tests_properties(Planted.${bug} PROPERTIES TIMEOUT 600 ${GREY_BUSY_TEST})
 endforeach()

@@ -32,10 +32,10 @@ constexpr const char* footer = R"(Examples:
 --stack full runs whole nodes and the client library over simulated connections and disks.
 Profiles: calm, hostile, contention, wide (five to nine nodes) and busy (replicas accept without
 reading); of the messages also expiry, repair, purge, memory, home, cramped, swamped, forgetful,
-evicting, rotting, twofold and leaves; of the full stack also listing, shards, homes, congested (overload,
-slow links), crowded (the same with faults), single (one node), ailing (disks), detours (clients reach
-one node only), absence (a node stays away), sparse (every fault, but seldom), and failover- with
-kill, vanish, freeze, drain, cut or isolate.
+evicting, rotting, twofold, mistrusted, stranded and leaves; of the full stack also listing, shards,
+homes, congested (overload, slow links), crowded (the same with faults), single (one node), ailing
+(disks), detours (clients reach one node only), absence (a node stays away), sparse (every fault, but
+seldom), and failover- with kill, vanish, freeze, drain, cut or isolate.
 A run is replayed exactly by its stack, seed and profile: same events, same hash. The history of a run
 that violates something is left in the working directory; grey-lincheck draws it.
 --without leaves out some of: crash, sync-crash, pause, partition, disk, stall, loss, duplicate,

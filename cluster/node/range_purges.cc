@@ -132,7 +132,7 @@ void RangePurges::execute(std::uint64_t id, const PurgeStep& step) {
     case PurgeStep::Kind::wait:
       return;
     case PurgeStep::Kind::fence:
-      return store_.fence(running.range, store_.tombstones().round_in_the_way(running.range), 0,
+      return store_.fence(running.range, store_.tombstones().round_in_the_way(running.range), {},
                           step_with(id, [](RangePurge& purge, const Result<Ballot>& ballot) {
                             return purge.on_fenced(ballot);
                           }));

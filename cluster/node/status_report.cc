@@ -42,10 +42,12 @@ void add_recovery(const Recoveries& recoveries, NamedFigures& out) {
   const RecoveryCounters& recovered = recoveries.counters();
   out.insert(out.end(), {{"recovery_ranges_lost", recovery.ranges_lost},
                          {"recovery_ranges_left", recovery.ranges_left},
+                         {"recovery_ranges_held_up", recovery.ranges_held_up},
                          {"recovery_parts_lost", recovery.parts_lost},
                          {"recovery_parts_left", recovery.parts_left},
                          {"recovery_keys_left", recovery.keys_left},
                          {"recovery_keys_held_up", recovery.keys_held_up},
+                         {"recovery_losses_accepted", recovered.losses_accepted},
                          {"recovered_ranges", recovered.ranges},
                          {"recovered_keys", recovered.keys},
                          {"recovered_records", recovered.records},

@@ -74,6 +74,8 @@ enum class PlantedBug : std::uint8_t {
   fails_by_earlier_round,
   overtaken_by_unchosen,
   overtaken_by_earlier,
+  // 21: accepted losses
+  remains_passed_over,
   end
 };
 

@@ -16,8 +16,8 @@ using msgpack::Reader;
 using msgpack::Writer;
 
 // ROUND:  [[epoch, range]]
-//   reply [[round, incarnation]]
-// COPY:   [[epoch, range, first, last, after, up to, lives, known]]
+//   reply [[round, incarnation, has lost the range]]
+// COPY:   [[epoch, range, first, last, after, up to, lives, known, fence if any]]
 //   reply [[purge floor, [[name, record, its rest if any]…], stopped at or nil, missing]]
 // Lives and marks are packed into binaries of 12 and 8 bytes each; a ballot is one of 36 bytes.
 constexpr std::size_t marks_bytes_max = copy_limit::known * sizeof(RecordMark);
@@ -87,6 +87,12 @@ struct Body {
         parts(in.read_array_at_least(1)),
         fields(in.read_array_at_least(fields_known)),
         known(fields_known) {}
+  /// Whether there is one more field, which is then to be read.
+  bool has_more() {
+    if (fields <= known) return false;
+    ++known;
+    return true;
+  }
   bool end() {
     in.skip_rest(fields, known);
     in.skip_rest(parts, 1);
@@ -116,7 +122,8 @@ Result<RoundRequest> decode_round_request(ByteView bytes) {
 }
 
 void encode(const RoundReply& reply, Bytes& out) {
-  Writer(out).array(1).array(2).uint(reply.round).uint(reply.incarnation);
+  Writer writer(out);
+  writer.array(1).array(3).uint(reply.round).uint(reply.incarnation).boolean(reply.has_lost_range);
 }
 
 Result<RoundReply> decode_round_reply(ByteView bytes) {
@@ -124,13 +131,14 @@ Result<RoundReply> decode_round_reply(ByteView bytes) {
   RoundReply reply;
   reply.round = body.in.read_uint(round_max);
   reply.incarnation = body.in.read_uint();
+  reply.has_lost_range = body.has_more() && body.in.read_bool();
   if (!body.end()) return fail(ErrorCode::bad_envelope, "malformed answer to ROUND");
   return reply;
 }
 
 void encode(const CopyRequest& request, Bytes& out) {
   Writer writer(out);
-  writer.array(1).array(8).uint(request.epoch).uint(request.range);
+  writer.array(1).array(request.fence ? 9 : 8).uint(request.epoch).uint(request.range);
   writer.uint(request.span.tokens.first).uint(request.span.tokens.last);
   writer.bin(request.span.after).bin(request.span.up_to);
   writer.bin_header(request.lives.size() * life_bytes);
@@ -139,6 +147,9 @@ void encode(const CopyRequest& request, Bytes& out) {
     append_be(out, life.incarnation);
   }
   append_marks(request.known, out);
+  if (!request.fence) return;
+  writer.bin_header(ballot_size_bytes);
+  append_ballot(out, *request.fence);
 }
 
 Result<CopyRequest> decode_copy_request(ByteView bytes) {
@@ -153,6 +164,7 @@ Result<CopyRequest> decode_copy_request(ByteView bytes) {
   request.span.up_to = Bytes(in.read_bin(protocol::limit::full_name_bytes));
   const ByteView lives = in.read_bin(copy_limit::lives * life_bytes);
   const ByteView known = in.read_bin(marks_bytes_max);
+  if (body.has_more()) request.fence = read_ballot(in);
   if (request.span.tokens.first > request.span.tokens.last) in.reject();
   if (lives.size() % life_bytes != 0 || known.size() % sizeof(RecordMark) != 0) in.reject();
   if (!body.end()) return fail(ErrorCode::bad_request, "malformed COPY");

@@ -32,7 +32,7 @@ struct Life {
 };
 
 /// Asks for the highest round that the node's coordinator of the range has used or seen in this
-/// life of its.
+/// life of its, or that its replica has promised the range.
 struct RoundRequest {
   std::uint64_t epoch = 0;
   RangeToken range = 0;
@@ -40,6 +40,7 @@ struct RoundRequest {
 struct RoundReply {
   std::uint64_t round = 0;
   std::uint64_t incarnation = 0;
+  bool has_lost_range = false;
 };
 
 /// Names a stored record: the checksum that it has on disk. It covers key, value and all else.
@@ -55,6 +56,9 @@ struct CopyRequest {
   RecordSpan span;
   std::vector<Life> lives;
   std::vector<RecordMark> known;
+  /// Only where an operator has accepted a loss (rule 21): the other side answers with what it has
+  /// left even if it has lost the range, and first promises this fence.
+  std::optional<Ballot> fence = {};
 };
 
 struct CopiedRecord {

@@ -48,6 +48,19 @@ TEST(CopyMessages, AreReadAsTheyWereWritten) {
   EXPECT_EQ(decode_copy_reply(bytes_of(CopyReply{}))->stopped_at, std::nullopt);
 }
 
+TEST(CopyMessages, WhatAnAcceptedLossNeedsComesLastAndMayBeLeftOut) {
+  EXPECT_TRUE(decode_round_reply(bytes_of(RoundReply{17, 4, true}))->has_lost_range);
+  EXPECT_FALSE(decode_round_reply(bytes_of(RoundReply{17, 4, false}))->has_lost_range);
+  EXPECT_FALSE(decode_round_reply("\x91\x92\x11\x04").value().has_lost_range) << "an older node's";
+
+  CopyRequest request = copy_request();
+  EXPECT_EQ(decode_copy_request(bytes_of(request)).value().fence, std::nullopt);
+  request.fence = {3, 4, 5, 6, 7};
+  EXPECT_EQ(decode_copy_request(bytes_of(request)).value().fence, request.fence);
+  request.fence->round = std::uint64_t{1} << 63;
+  EXPECT_FALSE(decode_copy_request(bytes_of(request))) << "nobody could outbid it";
+}
+
 TEST(CopyMessages, ThePurgeFloorCanBeSetAfterwards) {
   CopyReply early = copy_reply();
   early.purge_floor = {};

@@ -1,7 +1,6 @@
 #include "cluster/store/range_recovery.h"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <utility>
 
@@ -80,10 +79,11 @@ std::uint64_t RangeRecovery::tokens_left() const noexcept {
   return tokens;
 }
 
-void RangeRecovery::start(Done done) {
+void RangeRecovery::start(Done done, SharedLoss shared_loss) {
   done_ = std::move(done);
-  if (others_.empty()) {
-    return finish(Failure{{ErrorCode::no_quorum, "no other node has a replica of the range"}, 0});
+  accepts_loss_ = shared_loss == SharedLoss::is_accepted;
+  if (others_.empty() && !accepts_loss_) {
+    return finish(Failure{{ErrorCode::no_quorum, "no other node has a replica of it"}, 0, true});
   }
   if (part_ && store_.replica().memory_of(range_) != RangeMemory::whole) {
     return finish(Failure{{ErrorCode::cancelled, "a faulty key waits for its range"}, 0});
@@ -95,13 +95,15 @@ void RangeRecovery::start(Done done) {
 
 void RangeRecovery::finish(std::optional<Failure> failure) {
   if (failure) ++counters_.failures;
+  if (!failure && accepts_loss_) ++counters_.losses_accepted;
   std::exchange(done_, nullptr)(std::move(failure));
 }
 
 // ---- the fence --------------------------------------------------------------------------------
 
 void RangeRecovery::ask_for_rounds() {
-  round_ = store_.coordinator().highest_round();
+  round_ =
+      std::max(store_.coordinator().highest_round(), store_.replica().promise_of(range_).round);
   lives_ = {{store_.self(), store_.coordinator().incarnation()}};
   const RoundRequest request{store_.ring().topology().epoch, range_};
   for (const TopologyNode& node : store_.ring().topology().nodes) {
@@ -114,18 +116,36 @@ void RangeRecovery::ask_for_rounds() {
                                                             "has in use"},
                        node});
                  }
-                 round_ = std::max(round_, reply->round);
-                 lives_.push_back({node, reply->incarnation});
+                 take_round(node, *reply);
                  if (--awaited_ == 0) make_fence();
                }));
   }
   if (awaited_ == 0) make_fence();
 }
 
+void RangeRecovery::take_round(NodeId node, const RoundReply& reply) {
+  round_ = std::max(round_, reply.round);
+  lives_.push_back({node, reply.incarnation});
+  if (reply.has_lost_range && std::ranges::find(others_, node) != others_.end()) {
+    lost_.push_back(node);
+  }
+}
+
 void RangeRecovery::make_fence() {
+  // Single keys wait for the other's range, which may well come back without them.
+  if (!lost_.empty() && (part_ || !accepts_loss_)) {
+    const NodeId node = std::ranges::min(lost_);
+    return finish(Failure{
+        {ErrorCode::replica_recovering, name_of(node) + " has lost the range, too"}, node, !part_});
+  }
   store_.replica().note_lives(lives_);
-  // Who has lost the range promises nothing to others, but has to hold the fence itself.
-  const NodeId excepted = part_ ? 0 : store_.self();
+  // Who has lost the range promises nothing to others, but has to hold the fence: this one takes it
+  // by itself, the others with COPY.
+  std::vector<NodeId> excepted = lost_;
+  if (!part_) excepted.push_back(store_.self());
+  // A sound record goes with its faulty promise, and may be the last one: it is copied like
+  // others'.
+  if (accepts_loss_) others_.push_back(store_.self());
   store_.fence(range_, round_, excepted, guarded([this](const Result<Ballot>& fence) {
                  if (!fence) {
                    return finish(Failure{{fence.error().code,
@@ -192,13 +212,18 @@ void RangeRecovery::ask_for_copies(std::size_t peer) {
   const NodeId node = others_[peer];
   if (known_.size() > copy_limit::known) shorten_page();
   CopyRequest request{store_.ring().topology().epoch, range_, page_, lives_, {}};
+  if (accepts_loss_) request.fence = fence_;
   for (const KnownRecord& known : known_) {
     if (page_.contains(known.key.token, known.key.packed)) request.known.push_back(known.mark);
   }
-  peers_.ask(node, request, guarded([this, node, peer](Result<SharedBytes> reply) {
-               if (!reply) return finish(no_records_from(node, reply.error()));
-               open_answer(peer, *std::move(reply));
-             }));
+  auto take = guarded([this, node, peer](Result<SharedBytes> reply) {
+    if (!reply) return finish(no_records_from(node, reply.error()));
+    open_answer(peer, *std::move(reply));
+  });
+  if (node != store_.self()) return peers_.ask(node, request, std::move(take));
+  store_.copies().on_copy(std::move(request), [take = std::move(take)](Result<Bytes> body) mutable {
+    take(Result<SharedBytes>(std::move(body)));
+  });
 }
 
 // More than three replicas that differ may have sent more than a request can name.
@@ -222,8 +247,12 @@ void RangeRecovery::open_answer(std::size_t peer, SharedBytes body) {
       guarded([this, page, peer](const Result<Bytes>& ran) {
         if (!ran) return finish(Failure{ran.error(), 0});
         if (!*page) return finish(no_records_from(others_[peer], page->error()));
-        if (part_ && !(*page)->faulty.empty()) {
+        if (part_ && !accepts_loss_ && !(*page)->faulty.empty()) {
           return finish(held_up_by(others_[peer], (*page)->faulty.front()));
+        }
+        if (bugs_.has(PlantedBug::remains_passed_over) &&
+            std::ranges::count(lost_, others_[peer]) > 0) {
+          (*page)->records.clear();
         }
         take_copies(*std::move(*page));
         ask_for_copies(peer + 1);
@@ -232,14 +261,16 @@ void RangeRecovery::open_answer(std::size_t peer, SharedBytes body) {
 
 void RangeRecovery::take_copies(CopiedPage page) {
   purge_floor_ = std::max(purge_floor_, page.purge_floor);
-  answers_.push_back({page.purge_floor, known_.size(), {page.missing.begin(), page.missing.end()}});
+  if (bugs_.has(PlantedBug::faulty_copy_passed_over)) page.faulty.clear();
+  answers_.push_back({page.purge_floor,
+                      known_.size(),
+                      {page.missing.begin(), page.missing.end()},
+                      std::move(page.faulty)});
   if (page.stopped_at) page_ = page_.until(*page.stopped_at);
   for (OpenedCopy& copy : page.records) {
     known_.push_back(copy.known);
     copied_.push_back(std::move(copy));
   }
-  if (bugs_.has(PlantedBug::faulty_copy_passed_over)) return;
-  std::ranges::move(page.faulty, std::back_inserter(faulty_elsewhere_));
 }
 
 Ballot RangeRecovery::removed_up_to(std::uint16_t holders) const {
@@ -272,8 +303,12 @@ void RangeRecovery::restore() {
   for (const KeyName& key : std::exchange(faulty_, {})) {
     found[place_of(key)].is_faulty = true;
   }
-  for (const KeyName& key : std::exchange(faulty_elsewhere_, {})) {
-    found[place_of(key)].is_faulty_elsewhere = true;
+  for (std::size_t i = 0; i < answers_.size(); ++i) {
+    for (const KeyName& key : answers_[i].faulty) {
+      Findings& findings = found[place_of(key)];
+      findings.is_faulty_elsewhere = true;
+      findings.holders |= static_cast<std::uint16_t>(1u << i);  // it has not been purged there
+    }
   }
   // Of each key the newest only: whatever is stored may give it its vote back.
   for (OpenedCopy& copy : std::exchange(copied_, {})) {
@@ -290,7 +325,7 @@ void RangeRecovery::restore() {
     // Behind the page not everybody has been asked yet.
     if (!page_.contains(place.token, place.name)) continue;
     const KeyName key{ShortBytes(place.name), place.token};
-    if (findings.is_faulty_elsewhere) {
+    if (findings.is_faulty_elsewhere && !accepts_loss_) {
       ++counters_.keys_left_faulty;
       left_faulty_.push_back(key.token);
       restore(key, {.record = {}, .is_faulty = true});

@@ -14,6 +14,9 @@
 // it. Then it may vote. Why this is enough, and nothing less: docs/register.md, "Why a replica may
 // vote again".
 //
+// If another replica has lost the same, that is not to be had, and the recovery is held up. Told to
+// accept the loss, it goes on with the newest record that any replica can still read (rule 21).
+//
 // Thread-safety: loop's thread only.
 #pragma once
 #include <cstdint>
@@ -48,18 +51,22 @@ struct RecoveryCounters {
   std::uint64_t ranges = 0;            // that have their vote back
   std::uint64_t keys = 0;              // faulty ones that were mended
   std::uint64_t keys_left_faulty = 0;  // by recoveries of ranges
+  std::uint64_t losses_accepted = 0;   // ranges and keys that came back by rule 21
   std::uint64_t records = 0;           // taken over
   std::uint64_t bytes = 0;             // of these
   std::uint64_t pages = 0;
   std::uint64_t failures = 0;  // recoveries that have to be begun again
 };
 
+/// What a recovery does where other replicas have lost the same.
+enum class SharedLoss { holds_up, is_accepted };
+
 class RangeRecovery {
  public:
   struct Failure {
     Error error;
     NodeId node = 0;  // which one does not answer, or cannot; 0: none of them is to blame
-    /// A key of the part is faulty at that node, too: it is unlikely to go better soon.
+    /// That node has lost the same, or there is no other replica: waiting is unlikely to help.
     bool is_held_up = false;
   };
   /// No failure: it is over. Called at the end of a step, from no method of this.
@@ -74,7 +81,7 @@ class RangeRecovery {
   RangeRecovery(const RangeRecovery&) = delete;
   RangeRecovery& operator=(const RangeRecovery&) = delete;
 
-  void start(Done done);
+  void start(Done done, SharedLoss shared_loss = SharedLoss::holds_up);
 
   /// Of the range's tokens, those that are still to be copied.
   std::uint64_t tokens_left() const noexcept;
@@ -87,6 +94,7 @@ class RangeRecovery {
     Ballot purge_floor;
     std::size_t known_before = 0;  // of `known_`, those that it was asked about
     std::unordered_set<RecordMark> missing;
+    std::vector<KeyName> faulty;
   };
   /// What all of them say of a key.
   struct Findings {
@@ -97,6 +105,7 @@ class RangeRecovery {
   };
 
   void ask_for_rounds();
+  void take_round(NodeId node, const RoundReply& reply);
   void make_fence();
   void next_page();
   void take_own(OwnPage own);
@@ -125,11 +134,14 @@ class RangeRecovery {
   const std::optional<Token> part_;
   RecoveryCounters& counters_;
   [[no_unique_address]] PlantedBugs bugs_;
-  std::vector<NodeId> others_;  // replicas; who is asked first gives most of the records
+  /// Replicas; who is asked first gives most of the records. For an accepted loss this one is last.
+  std::vector<NodeId> others_;
   Done done_;
+  bool accepts_loss_ = false;
 
   std::uint64_t round_ = 0;
   std::vector<Life> lives_;
+  std::vector<NodeId> lost_;  // of `others_`: they have lost the range, too
   std::size_t awaited_ = 0;
   Ballot fence_;
   Ballot purge_floor_;
@@ -144,7 +156,6 @@ class RangeRecovery {
   std::vector<KeyName> faulty_;  // nobody has sent them yet
   std::set<Token> mending_;      // keys that may be erased; `known_` has no own record of them
   std::vector<OpenedCopy> copied_;
-  std::vector<KeyName> faulty_elsewhere_;
   std::vector<Answer> answers_;  // of `others_`, in their order
 
   std::shared_ptr<char> alive_ = std::make_shared<char>();

@@ -65,6 +65,22 @@ void Recoveries::recover_keys(RangeToken range, Token token) {
   if (waiting_.size() < keys_waiting_max) add({range, token});
 }
 
+AcceptedLoss Recoveries::accept_loss() {
+  AcceptedLoss accepted;
+  for (const auto& [loss, held_up] : std::exchange(held_up_, {})) {
+    accepted_.insert(loss);
+    if (const auto waiting = waiting_.find(loss); waiting != waiting_.end()) waiting->second = {};
+    ++(loss.part ? accepted.keys : accepted.ranges);
+    if (loss.part) say_("the loss of a key is accepted: " + held_up.why);
+  }
+  if (accepted.ranges > 0) {
+    say_("the loss of " + std::to_string(accepted.ranges) +
+         " ranges is accepted: they go on with the newest records that any replica has left");
+  }
+  run_soon();
+  return accepted;
+}
+
 void Recoveries::add(const Loss& loss) {
   if (waiting_.contains(loss)) return;
   // One that runs ends as a failure if its range is lost again, and one of keys is soon over.
@@ -90,14 +106,13 @@ void Recoveries::run_soon() {
 
 void Recoveries::run() {
   const MonotonicTime now = executor_.now();
-  for (auto next = waiting_.begin();
-       next != waiting_.end() && running_.size() < options_.at_once_max;) {
-    if (next->second.not_before > now) {
-      ++next;
-      continue;
-    }
+  while (!waiting_.empty() && running_.size() < options_.at_once_max) {
+    // Who has waited longest: those that fail again and again must not keep others from their turn.
+    const auto next = std::ranges::min_element(
+        waiting_, {}, [](const auto& waiting) { return waiting.second.not_before; });
+    if (next->second.not_before > now) break;
     const Loss loss = next->first;
-    next = waiting_.erase(next);
+    waiting_.erase(next);
     begin(loss);
   }
   run_soon();
@@ -109,19 +124,21 @@ void Recoveries::begin(const Loss& loss) {
                                             store_, peers_, executor_, engine_, loss.range,
                                             loss.part, counters_, options_.bugs))
                          .first;
-  place->second->start([this, loss](std::optional<RangeRecovery::Failure> failure) {
+  const auto done = [this, loss](std::optional<RangeRecovery::Failure> failure) {
     // Not from here: the recovery is in the middle of a step.
     executor_.post([this, alive = std::weak_ptr(alive_), loss, failure = std::move(failure)] {
       if (!alive.expired()) end(loss, failure);
     });
-  });
+  };
+  place->second->start(done,
+                       accepted_.contains(loss) ? SharedLoss::is_accepted : SharedLoss::holds_up);
 }
 
 void Recoveries::end(const Loss& loss, std::optional<RangeRecovery::Failure> failure) {
   const std::vector<Token> left_faulty = running_.at(loss)->left_faulty();
   running_.erase(loss);
   if (failure && failure->is_held_up) {
-    hold_up(loss, failure->error);
+    hold_up(loss, *failure);
   } else if (failure) {
     waiting_[loss] = {executor_.now() + options_.retry_delay, failure->node};
     std::string why =
@@ -131,6 +148,7 @@ void Recoveries::end(const Loss& loss, std::optional<RangeRecovery::Failure> fai
   } else {
     last_said_.clear();
     held_up_.erase(loss);
+    accepted_.erase(loss);
     for (const Token token : left_faulty) recover_keys(loss.range, token);
   }
   if (!failure && !loss.part && progress().ranges_left == 0) {
@@ -141,16 +159,28 @@ void Recoveries::end(const Loss& loss, std::optional<RangeRecovery::Failure> fai
   run_soon();
 }
 
-void Recoveries::hold_up(const Loss& loss, const Error& why) {
-  const auto [place, is_new] = held_up_.try_emplace(loss, options_.retry_delay);
-  Duration& delay = place->second;
-  if (is_new) {
-    say_("a key cannot be mended: " + why.detail +
-         ". It is unavailable unless the remaining replicas are a majority");
+void Recoveries::hold_up(const Loss& loss, const RangeRecovery::Failure& failure) {
+  if (accepted_.contains(loss)) {  // while this try ran
+    waiting_[loss] = {};
+    return;
+  }
+  const std::string& why = failure.error.detail;
+  const bool are_others_held_up =
+      std::ranges::any_of(held_up_, [](const auto& other) { return !other.first.part; });
+  const auto [place, is_new] = held_up_.try_emplace(loss, options_.retry_delay, why);
+  Duration& delay = place->second.delay;
+  if (!loss.part) {
+    if (!are_others_held_up) {
+      say_("ranges cannot be brought back: " + why + ". See `greyd accept-loss --help`");
+    }
+  } else if (is_new) {
+    say_("a key cannot be mended: " + why +
+         ". It is unavailable unless the remaining replicas are a majority. See `greyd accept-loss "
+         "--help`");
   } else {
     delay = std::min(2 * delay, options_.held_up_delay_max);
   }
-  waiting_[loss] = {executor_.now() + delay};
+  waiting_[loss] = {executor_.now() + delay, loss.part ? 0 : failure.node};
 }
 
 std::uint64_t Recoveries::parts_of(RangeToken range) const {
@@ -160,7 +190,9 @@ std::uint64_t Recoveries::parts_of(RangeToken range) const {
 
 RecoveryProgress Recoveries::progress() const {
   RecoveryProgress progress{.ranges_lost = ranges_lost_, .parts_lost = parts_lost_};
-  progress.keys_held_up = held_up_.size();
+  for (const auto& [loss, held_up] : held_up_) {
+    ++(loss.part ? progress.keys_held_up : progress.ranges_held_up);
+  }
   for (const auto& [loss, waiting] : waiting_) {
     if (waiting.for_node != 0) ++progress.waits_for[waiting.for_node];
     if (loss.part) {

@@ -3,7 +3,8 @@
 // begun again after a while, for as long as it takes, and says whom it waits for.
 //
 // Who finds that data are lost calls recover_all() or recover_keys(); nothing else has to be done.
-// Requests that meet a faulty record, and the start of a node, do so by themselves.
+// Requests that meet a faulty record, and the start of a node, do so by themselves. What other
+// replicas have lost, too, is held up until an operator calls accept_loss().
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -12,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,13 +32,19 @@ struct RecoveryOptions {
 
 /// How far it is. Parts of the ring are in 2^-40 of it, so that those of all shards add up.
 struct RecoveryProgress {
-  std::size_t ranges_lost = 0;  // since the last time that nothing was lost
-  std::size_t ranges_left = 0;  // without a vote
+  std::size_t ranges_lost = 0;     // since the last time that nothing was lost
+  std::size_t ranges_left = 0;     // without a vote
+  std::size_t ranges_held_up = 0;  // of those: found lost at another replica, too
   std::uint64_t parts_lost = 0;
   std::uint64_t parts_left = 0;
   std::size_t keys_left = 0;                     // faulty ones that are known
   std::size_t keys_held_up = 0;                  // of those: faulty at another replica, too
   std::map<NodeId, std::size_t> waits_for = {};  // recoveries, by the node that did not answer
+};
+
+struct AcceptedLoss {
+  std::size_t ranges = 0;
+  std::size_t keys = 0;
 };
 
 class Recoveries {
@@ -59,6 +67,10 @@ class Recoveries {
   /// Records or promises of keys with this token are there and cannot be read: they have no vote
   /// anyway. The range keeps its vote on all other keys.
   void recover_keys(RangeToken range, Token token);
+  /// All that is held up now, and nothing that is found later, goes on with the newest records that
+  /// any replica can still read: acknowledged writes may be undone (rule 21). It still waits for
+  /// nodes that do not answer. A restart forgets it.
+  AcceptedLoss accept_loss();
   /// Drops what is under way; the links may go after this.
   void shut_down();
 
@@ -77,13 +89,18 @@ class Recoveries {
     NodeId for_node = 0;
   };
 
+  struct HeldUp {
+    Duration delay{};  // the last one
+    std::string why;
+  };
+
   void forget(RangeToken range);
   void add(const Loss& loss);
   void run_soon();
   void run();
   void begin(const Loss& loss);
   void end(const Loss& loss, std::optional<RangeRecovery::Failure> failure);
-  void hold_up(const Loss& loss, const Error& why);
+  void hold_up(const Loss& loss, const RangeRecovery::Failure& failure);
   std::uint64_t parts_of(RangeToken range) const;
 
   StoreNode& store_;
@@ -94,7 +111,9 @@ class Recoveries {
   const RecoveryOptions options_;
   std::map<Loss, Waiting> waiting_;
   std::map<Loss, std::unique_ptr<RangeRecovery>> running_;
-  std::map<Loss, Duration> held_up_;  // of the waiting and the running ones: their last delay
+  // Of the waiting and the running ones; none is in both.
+  std::map<Loss, HeldUp> held_up_;
+  std::set<Loss> accepted_;
   std::size_t ranges_lost_ = 0;
   std::uint64_t parts_lost_ = 0;
   std::string last_said_;

@@ -38,7 +38,7 @@ class OneKey : RecoveringStores {
   /// Far above any fence of the range so far. Recoveries that begin later hear of its round.
   Ballot new_ballot() {
     constexpr std::uint64_t round = 1000;
-    store(1).fence(ring_.end_of(ring_.range_of(range_ + 1)), round, 0,
+    store(1).fence(ring_.end_of(ring_.range_of(range_ + 1)), round, {},
                    [](const Result<Ballot>&) {});
     return in_round(round);
   }

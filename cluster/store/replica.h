@@ -163,9 +163,13 @@ class Replica {
   /// The range's other replicas have promised `fence`, which is above whatever this one may have
   /// promised. New records are stored from here on; RestoreRequests bring the old ones.
   void fence(RangeToken range, const Ballot& fence, Task done);
+  /// The range accepts nothing below `ballot` any more, whether it has a vote or not; durable
+  /// before anything that is answered from here on.
+  void raise_promise(RangeToken range, const Ballot& ballot);
   /// It has all that the others had: when `done` is called the range has its vote back.
   void regain(RangeToken range, const Ballot& purge_floor, Task done);
   RangeMemory memory_of(RangeToken range) const;
+  Ballot promise_of(RangeToken range) const;
   Ballot purge_floor_of(RangeToken range) const;
   bool has_lost_ranges() const noexcept { return !lost_ranges_.empty(); }
   /// A key of that token was found to be faulty by somebody else.

@@ -35,6 +35,11 @@ RangeMemory Replica::memory_of(RangeToken range) const {
   return found == nullptr ? RangeMemory::whole : found->second.memory;
 }
 
+Ballot Replica::promise_of(RangeToken range) const {
+  const auto* const found = range_states_.find(range);
+  return found == nullptr ? Ballot() : found->second.promised;
+}
+
 Ballot Replica::purge_floor_of(RangeToken range) const {
   const auto* const found = range_states_.find(range);
   return found == nullptr ? Ballot() : found->second.purge_floor;
@@ -142,6 +147,13 @@ void Replica::fence(RangeToken range, const Ballot& fence, Task done) {
   state.promised = std::max(state.promised, fence);
   gate(write_range(range, state), {},
        [done = std::move(done)](const ReplicaReply&) mutable { done(); });
+}
+
+void Replica::raise_promise(RangeToken range, const Ballot& ballot) {
+  if (failed_ || ballot <= promise_of(range)) return;
+  RangeState& state = range_states_[range];
+  state.promised = ballot;
+  write_range(range, state);
 }
 
 // Votes are answers, and an answer speaks of nothing that is not durable yet: the range has its

@@ -1,6 +1,7 @@
 #include "cluster/store/store_node.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "base/check.h"
@@ -319,11 +320,19 @@ void StoreNode::settle(std::uint64_t repair, const KeyName& key) {
   });
 }
 
-void StoreNode::fence(RangeToken range, std::uint64_t round_above, NodeId excepted,
+void StoreNode::fence(RangeToken range, std::uint64_t round_above,
+                      const std::vector<NodeId>& excepted,
                       std::move_only_function<void(Result<Ballot>)> done) {
   const Placement placement = placement_in(range);
-  const int index = excepted == 0 ? -1 : placement.replicas.index_of(excepted);
-  const auto mask = static_cast<std::uint16_t>(index < 0 ? 0 : 1u << index);
+  std::uint16_t mask = 0;
+  for (const NodeId node : excepted) {
+    const int index = placement.replicas.index_of(node);
+    if (index >= 0) mask |= static_cast<std::uint16_t>(1u << index);
+  }
+  if (std::cmp_equal(std::popcount(mask), +placement.replicas.count)) {
+    return executor_.post([done = std::move(done),
+                           ballot = mint_above(range, round_above)]() mutable { done(ballot); });
+  }
   const std::uint64_t id = fences_.begin(placement, round_above, mask, executor_.now());
   fence_callbacks_.emplace(id, std::move(done));
   arm();

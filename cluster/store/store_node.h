@@ -94,9 +94,9 @@ class StoreNode final : private CoordinatorEnvironment,
   std::set<RangeToken> take_unchecked() { return repairer_.take_unchecked(); }
 
   /// Has the range's replicas promise a new ballot of this node, above all that it knows and above
-  /// `round_above`. `done` gets it once all but the excepted one (0: all) have: none of them
+  /// `round_above`. `done` gets it once all but the excepted ones have: none of them
   /// accepts anything older any more. Fails with no_quorum if one did not answer.
-  void fence(RangeToken range, std::uint64_t round_above, NodeId excepted,
+  void fence(RangeToken range, std::uint64_t round_above, const std::vector<NodeId>& excepted,
              std::move_only_function<void(Result<Ballot>)> done);
 
   /// Has all of the range's replicas raise their purge floor to a fence's ballot (rule 13). `done`

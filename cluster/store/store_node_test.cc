@@ -451,7 +451,7 @@ TEST_F(ThreeNodes, AFenceIsPromisedByAllReplicasAndTheHomeComesBack) {
   const KeyName name = KeyName::make("t", "k", token_of("t", "k"));
   const auto fence = [&](NodeId at, NodeId excepted) {
     std::optional<Result<Ballot>> got;
-    node(at).fence(range, 0, excepted, [&](Result<Ballot> result) { got = std::move(result); });
+    node(at).fence(range, 0, {excepted}, [&](Result<Ballot> result) { got = std::move(result); });
     while (!got && executor_.run_one()) {
     }
     return *got;

@@ -57,6 +57,7 @@ static constexpr BugEntry bugs[] = {
     {PlantedBug::fails_by_earlier_round, "fails_by_earlier_round", 20, "home"},
     {PlantedBug::overtaken_by_unchosen, "overtaken_by_unchosen", 20, "home"},
     {PlantedBug::overtaken_by_earlier, "overtaken_by_earlier", 20, "home"},
+    {PlantedBug::remains_passed_over, "remains_passed_over", 21, "mistrusted"},
 };
 static_assert(std::size(bugs) + 1 == static_cast<std::size_t>(PlantedBug::end));
 
