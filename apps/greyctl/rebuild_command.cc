@@ -20,6 +20,8 @@ namespace {
 using boost::system::error_code;
 
 constexpr std::chrono::milliseconds rebuild_look_interval{500};
+/// What is held up is tried again every second, and goes on when the other node's loss is accepted.
+constexpr std::chrono::milliseconds held_up_patience{3'000};
 constexpr std::chrono::milliseconds look_timeout{3'000};
 
 struct RebuildArguments {
@@ -95,15 +97,18 @@ ExitCode run_rebuild(const Context& context, const RebuildArguments& arguments) 
   view.now = view.first;
   ProgressLine progress(context.format());
   MonotonicTime heard = began;
-  while (!first || !view.now.is_over()) {
+  MonotonicTime moved = began;
+  while (!first || !view.now.done()) {
     if (arguments.no_wait && first) break;
+    if (first && view.now.is_over() && heard - moved >= held_up_patience) break;
     std::this_thread::sleep_for(rebuild_look_interval);
     const auto state = look_at(**client, node->id);
     view.elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - began);
     if (state) {
       if (!first) view.first = *(first = state);
-      view.now = *state;
       heard = clock.now();
+      if (state->parts_left != view.now.parts_left || !state->is_over()) moved = heard;
+      view.now = *state;
       progress.show(progress_line(view));
     } else if (clock.now() - heard > context.settings().timeout) {
       return context.report(advice_for(*node));  // it has ended again, and goes on when it is back
@@ -131,7 +136,8 @@ void add_rebuild_command(CLI::App& app, Run& chosen) {
 A node whose disk was replaced gives no vote until it has everything back; the others go on meanwhile.
 It may be interrupted, and so may any of the nodes: what is there already is not sent again.
 Exit status 0: the node votes everywhere. 1: there is no such node. 2: it does not answer; what to do
-is said. 9: it is not done: with --no-wait, or because keys are damaged at another node, too.)");
+is said. 9: it is not done: with --no-wait, or because another node has lost the same ranges or keys
+(`greyd accept-loss --help`).)");
   command->callback([&chosen, arguments] {
     chosen = [arguments](const Context& context) { return run_rebuild(context, *arguments); };
   });

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdio>
 #include <cstdlib>
 #include <functional>
 #include <limits>
@@ -16,6 +17,7 @@
 #include "apps/greyd/admin.h"
 #include "apps/greyd/descriptors.h"
 #include "apps/greyd/heap_trimmer.h"
+#include "apps/greyd/loss_request.h"
 #include "apps/greyd/process.h"
 #include "apps/logging/node_log.h"
 #include "apps/node_disk/database.h"
@@ -110,6 +112,27 @@ Status initialise(const cluster::NodeConfig& config, bool replaces) {
   const storage::DirectoryOwner owner = owner_of(config);
   return replaces ? storage::DataDirectory::replace(config.data_dir, owner, now, create)
                   : storage::DataDirectory::init(config.data_dir, owner, now, create);
+}
+
+Status accept_loss(const cluster::NodeConfig& config) {
+  constexpr Duration patience = std::chrono::seconds(10);
+  const auto identity = storage::DataDirectory::inspect(config.data_dir);
+  if (!identity) return std::unexpected(identity.error());
+  if (identity->owner != owner_of(config)) {
+    return fail(ErrorCode::storage_foreign,
+                config.data_dir + " belongs to " + identity->owner.to_string());
+  }
+  const auto accepted = request_loss(config.data_dir, identity->incarnation, patience);
+  if (!accepted) return std::unexpected(accepted.error());
+  if (accepted->ranges == 0 && accepted->keys == 0) {
+    std::printf("nothing is held up at node %u, so nothing was accepted\n", config.node);
+  } else {
+    std::printf(
+        "node %u goes on with what is left; ranges: %zu, single keys: %zu\n"
+        "`greyctl rebuild %u` shows how far it is.\n",
+        config.node, accepted->ranges, accepted->keys, config.node);
+  }
+  return {};
 }
 
 namespace {
@@ -213,6 +236,10 @@ Result<int> serve(const Surroundings& around, const Footing& on) {
       transport.post_from_any_thread(
           [&process = on.process, signal] { process.on_signal(signal); });
     });
+    const std::jthread loss_requests = watch_for_loss_requests(
+        around.config.data_dir, environment.incarnation, [&](const auto& done) {
+          transport.post_from_any_thread([&node, done] { node.accept_loss(done); });
+        });
     transport.post_from_any_thread(
         [&] { on.process.start(node, on.listen, [&] { return on.directory.end_memory_loss(); }); });
     on.loops.run();

@@ -14,4 +14,9 @@ Status initialise(const cluster::NodeConfig& config, bool replaces);
 /// damage in its database it mends that and begins again, with a new incarnation.
 Status run(cluster::NodeConfig config, const NodeSecrets& secrets);
 
+/// Has the node that runs on the configured directory go on without what it and other replicas have
+/// lost (Recoveries::accept_loss()), and prints how much that is. Fails as request_loss() does, and
+/// if the directory is not this node's.
+Status accept_loss(const cluster::NodeConfig& config);
+
 }  // namespace grey::greyd

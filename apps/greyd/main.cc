@@ -29,11 +29,27 @@ constexpr const char* footer = R"(Examples:
   greyd run --config grey.yaml --node 1      run it until SIGTERM
   greyd check --config grey.yaml --node 1    say whether the configuration is sound
   greyd check --explain ...                  say also each value and who gave it
+  greyd accept-loss --help                   if several replicas have lost the same data
   greyd secret --out peer.secret             make a secret, in a file that only its owner can read
 
 Each value comes from the first that gives it: flag, GREY_* variable, file, default.
 Exit status: 0 ok, 1 wrong use or configuration, 9 the node failed; of check --peers: 2 a peer does
 not answer, 3 one refuses this node.)";
+
+constexpr const char* accept_loss_footer =
+    R"(A node that has lost data gets them back from the other replicas by itself. If one of those has lost
+the same, it waits for ever: the two may have acknowledged writes that nobody has any more. Its log
+says so and names the keys, and `greyctl rebuild N` ends with 9.
+
+With --yes, whatever is held up at this node now goes on with the newest records that any replica
+can still read. ACKNOWLEDGED WRITES MAY BE UNDONE: keys may have older values again, be gone, or be
+back after their removal. This cannot be taken back, so first put back any disk or backup that is
+left (`greyd init --replace` keeps its data).
+
+Run it on the machine of each node that is held up, while all nodes run:
+  greyd accept-loss --config grey.yaml --node 2 --yes
+  greyctl rebuild 2
+Exit status: 0 the node has answered, 1 wrong use, 9 it does not answer.)";
 
 int exit_status(const grey::Status& status) {
   if (status) return 0;
@@ -112,9 +128,10 @@ int main(int argc, char** argv) {
   CLI::App app{"greyd: one node of a Grey cluster"};
   app.footer(footer);
   app.require_subcommand(1);
-  Command init, run, check;
+  Command init, run, check, accept_loss;
   std::string secret_file;
   bool replaces = false;
+  bool is_confirmed = false;
   init.add_to(app, "init", "Give an empty data directory its identity");
   init.app->add_flag("--replace", replaces,
                      "for a node of a running cluster whose disk was lost or went back to an older "
@@ -124,6 +141,9 @@ int main(int argc, char** argv) {
   check.app->add_flag("--peers", check.ask_peers,
                       "ask the other nodes whether they let this one in");
   check.app->add_flag("--explain", check.explain, "print every value and who gave it");
+  accept_loss.add_to(app, "accept-loss", "Go on without data that several replicas have lost");
+  accept_loss.app->add_flag("--yes", is_confirmed, "acknowledged writes may be undone");
+  accept_loss.app->footer(accept_loss_footer);
   CLI::App* secret = app.add_subcommand("secret", "Make a secret for security.*_secret_file");
   secret->add_option("--out", secret_file, "the file to make; default: print it");
   try {
@@ -133,6 +153,17 @@ int main(int argc, char** argv) {
   }
 
   if (secret->parsed()) return report(grey::greyd::print_new_secret(secret_file));
+
+  if (accept_loss.app->parsed()) {
+    if (!is_confirmed) {
+      std::fprintf(stderr, "%s\n\ngreyd: nothing was done, as --yes is missing\n",
+                   accept_loss_footer);
+      return 1;
+    }
+    const auto loaded = accept_loss.load();
+    return report(loaded ? grey::greyd::accept_loss(loaded->config)
+                         : std::unexpected(loaded.error()));
+  }
 
   Command& chosen = init.app->parsed() ? init : run.app->parsed() ? run : check;
   auto loaded = chosen.load();

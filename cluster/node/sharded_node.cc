@@ -94,6 +94,24 @@ void ShardedNode::stop(MonotonicTime deadline, Task done) {
   }
 }
 
+void ShardedNode::accept_loss(std::function<void(AcceptedLoss)> done) {
+  struct Gathered {
+    std::function<void(AcceptedLoss)> done;
+    std::size_t awaited;
+    AcceptedLoss sum = {};
+  };
+  const auto gathered = std::make_shared<Gathered>(std::move(done), shards_.size());
+  for (std::size_t i = 0; i < shards_.size(); ++i) {
+    on_loop(i, [this, i, gathered](Node& node) {
+      come_back(i, [gathered, accepted = node.recoveries().accept_loss()] {
+        gathered->sum.ranges += accepted.ranges;
+        gathered->sum.keys += accepted.keys;
+        if (--gathered->awaited == 0) gathered->done(gathered->sum);
+      });
+    });
+  }
+}
+
 void ShardedNode::end() {
   awaited_ = shards_.size();
   for (std::size_t i = shards_.size(); i-- > 0;) {

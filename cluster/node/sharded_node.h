@@ -35,6 +35,8 @@ class ShardedNode {
   void start(Node::Done done);
   /// Stops all in good order, once start() is done; nothing may be accepted any more.
   void stop(MonotonicTime deadline, Task done);
+  /// Recoveries::accept_loss() of all shards; perhaps `done` is called from inside the call.
+  void accept_loss(std::function<void(AcceptedLoss)> done);
   void accept(std::size_t shard, std::unique_ptr<transport::Stream> stream) {
     shards_[shard]->accept(std::move(stream));
   }

@@ -7,6 +7,7 @@
 #include "storage/data_directory/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "tests/cluster/history_clients.h"
+#include "tests/cluster/program.h"
 #include "tests/cluster/scene.h"
 #include "transport/select/make_transport.h"
 
@@ -35,6 +36,13 @@ class Rebuild : public ::testing::Test {
   void restart(std::uint32_t node) {
     ASSERT_TRUE(succeeded(scene_.cluster.kill(node)));
     ASSERT_TRUE(succeeded(scene_.cluster.start(node)));
+  }
+
+  ProgramEnd accept_loss(std::uint32_t node) {
+    const auto& at = scene_.cluster.nodes()[node - 1];
+    return run_program({GREYD_PROGRAM, "accept-loss", "--yes", "--config", at.config, "--node",
+                        std::to_string(node), "--data-dir", at.data_dir},
+                       scene_.directory.path());
   }
 
   Scene scene_;
@@ -113,6 +121,89 @@ TEST_F(Rebuild, ARecordThatIsDamagedAtAnotherNodeCostsThatKeyAndNoOther) {
   EXPECT_TRUE(error) << got.value;
   client_.list("k", error, {.timeout = seconds(2)});
   EXPECT_TRUE(error) << "it is neither absent nor old";
+
+  ASSERT_TRUE(succeeded(scene_.cluster.start(3)));
+  ASSERT_TRUE(eventually([&] { return figure(2, "recovery_keys_held_up") == 1u; }));
+  const ProgramEnd accepted = accept_loss(2);
+  EXPECT_EQ(accepted.exit_status, 0);
+  EXPECT_THAT(accepted.output, testing::HasSubstr("ranges: 0, single keys: 1"));
+  EXPECT_TRUE(eventually([&] { return client_.get("k", error).value == "old"; }))
+      << error.message();
+  client_.list("k", error);
+  EXPECT_FALSE(error) << error.message();
+}
+
+class RebuildOfShards : public Rebuild {
+ protected:
+  RebuildOfShards() : Rebuild("cores: 2\n") {}
+
+  /// Every range is held up at both: the first node's word is enough.
+  void go_on_after_loss_at(std::uint32_t first, std::uint32_t second) {
+    for (const std::uint32_t node : {first, second}) {
+      ASSERT_TRUE(eventually([&] { return figure(node, "recovery_ranges_held_up") == 768u; }));
+    }
+    EXPECT_THAT(accept_loss(first).output, testing::HasSubstr("ranges: 768, single keys: 0"));
+    ASSERT_TRUE(eventually([&] { return votes_everywhere(first); }, patience));
+  }
+};
+
+TEST_F(RebuildOfShards, TwoLostDisksComeBackFromTheThirdOnceTheLossIsAccepted) {
+  load::PutLoad load(client_, scene_.load_options("rebuild/"));
+  load.start();
+  ASSERT_TRUE(load.wait_for_more(3'000, patience));
+  load.stop();
+  // Only the third disk is left of these writes, and it need not have them yet.
+  ASSERT_TRUE(succeeded(scene_.cluster.kill(1)));
+  ASSERT_THAT(load.verify(), testing::IsEmpty());
+  for (const std::uint32_t node : {1u, 2u}) ASSERT_TRUE(succeeded(scene_.cluster.replace(node)));
+  for (const std::uint32_t node : {1u, 2u}) ASSERT_TRUE(succeeded(scene_.cluster.start(node)));
+
+  ASSERT_NO_FATAL_FAILURE(go_on_after_loss_at(1, 2));
+  ASSERT_TRUE(eventually([&] { return votes_everywhere(2); }, patience));
+  EXPECT_EQ(figure(2, "recovery_losses_accepted"), 0u);
+  EXPECT_THAT(accept_loss(2).output, testing::HasSubstr("nothing is held up"));
+  ASSERT_TRUE(succeeded(scene_.cluster.kill(3)));
+  EXPECT_THAT(load.verify(), testing::IsEmpty());
+  HistoryClients clients(scene_, 4, 4, 1);
+  EXPECT_TRUE(eventually([&] { return clients.operations() > 300; }, patience));
+  clients.stop();
+  EXPECT_EQ(clients.violation(), "");
+}
+
+// As a whole cluster that is restored from snapshots of different ages.
+TEST_F(RebuildOfShards, ThreeOldDisksGoOnWithTheNewestThatAnyHas) {
+  namespace fs = std::filesystem;
+  boost::system::error_code error;
+  const auto put = [&](const std::string& value) {
+    return eventually(
+        [&] { return client_.put("k", value, error, {.level = WriteLevel::all}), !error; });
+  };
+  for (const auto& node : scene_.cluster.nodes()) {
+    ASSERT_TRUE(put("in backup " + std::to_string(node.id)));
+    ASSERT_TRUE(succeeded(scene_.cluster.kill(node.id)));
+    fs::copy(node.data_dir, node.data_dir + ".backup", fs::copy_options::recursive);
+    ASSERT_TRUE(succeeded(scene_.cluster.start(node.id)));
+    ASSERT_TRUE(scene_.wait_until_whole());
+  }
+  ASSERT_TRUE(put("in no backup"));
+  for (const auto& node : scene_.cluster.nodes()) {
+    ASSERT_TRUE(succeeded(scene_.cluster.kill(node.id)));
+    fs::remove_all(node.data_dir);
+    fs::rename(node.data_dir + ".backup", node.data_dir);
+    const ProgramEnd replaced =
+        run_program({GREYD_PROGRAM, "init", "--replace", "--config", node.config, "--node",
+                     std::to_string(node.id), "--data-dir", node.data_dir},
+                    scene_.directory.path());
+    ASSERT_EQ(replaced.exit_status, 0) << replaced.output;
+  }
+  ASSERT_NO_FATAL_FAILURE(scene_.start_all());
+
+  ASSERT_NO_FATAL_FAILURE(go_on_after_loss_at(1, 2));
+  ASSERT_NO_FATAL_FAILURE(go_on_after_loss_at(2, 3));
+  EXPECT_TRUE(eventually([&] { return client_.get("k", error), !error; })) << error.message();
+  EXPECT_EQ(client_.get("k", error).value, "in backup 3");
+  EXPECT_TRUE(put("afterwards")) << error.message();
+  EXPECT_TRUE(eventually([&] { return votes_everywhere(3); }, patience));
 }
 
 class RebuildAtTheLimit : public Rebuild {

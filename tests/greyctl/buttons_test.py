@@ -8,8 +8,8 @@ import subprocess
 import termios
 import unittest
 
-from harness import GREYCTL, NO_QUORUM, DEADLINE, DEGRADED, OK, UNKNOWN, UNREACHABLE, USAGE, \
-    Case, clean_environment, is_running
+from harness import GREYCTL, GREYD, NO_QUORUM, DEADLINE, DEGRADED, OK, UNKNOWN, UNREACHABLE, \
+    USAGE, Case, clean_environment, is_running
 
 REFUSED = (NO_QUORUM, DEADLINE, UNKNOWN)
 
@@ -103,6 +103,33 @@ class Buttons(Case):
         self.assertIn("no node 9", unknown["message"])
         silent = self.expect(UNREACHABLE, "rebuild", "1", "--data-dir", "elsewhere", "-o", "json")
         self.assertIn("greyd init --replace", silent.error["advice"])
+
+    def test_two_lost_disks_wait_until_the_loss_is_accepted(self):
+        self.eventually(self.is_healthy)
+        self.press("kill", "1")  # so the third has it
+        self.eventually(lambda: self.greyctl("put", "k", "left at one").code == OK)
+        self.press("kill", "2")  # or the first could come back from it
+        for node in "12":
+            self.press("replace", node)
+        held_up = self.expect(DEGRADED, "rebuild", "2", "-o", "json").json
+        self.assertEqual(held_up["ranges_held_up"], held_up["ranges_left"])
+        self.assertEqual(held_up["waits_for"], [1])
+
+        def accept_loss(*more):
+            return subprocess.run(
+                [GREYD, "accept-loss", "--config", "grey-dev/grey.yaml", "--node", "2", "--data-dir",
+                 "grey-dev/node2", *more], capture_output=True, text=True, timeout=60,
+                cwd=self.directory, env=clean_environment(self.directory), check=False)
+
+        unconfirmed = accept_loss()
+        self.assertEqual(unconfirmed.returncode, USAGE)
+        self.assertIn("MAY BE UNDONE", unconfirmed.stderr)
+        self.assertIn("greyd accept-loss", self.expect(DEGRADED, "rebuild", "2").text)
+        confirmed = accept_loss("--yes")
+        self.assertEqual(confirmed.returncode, OK, confirmed.stderr)
+        self.expect(OK, "rebuild", "2")
+        self.expect(OK, "rebuild", "1")  # it follows by itself
+        self.eventually(lambda: self.greyctl("get", "k").out == b"left at one")
 
     def test_repair_status_tells_when_all_replicas_are_alike(self):
         self.eventually(self.is_healthy)

@@ -58,6 +58,7 @@ RebuildState rebuild_state_of(const Json& document) {
   };
   state.ranges_lost = number("recovery_ranges_lost");
   state.ranges_left = number("recovery_ranges_left");
+  state.ranges_held_up = number("recovery_ranges_held_up");
   state.parts_lost = number("recovery_parts_lost");
   state.parts_left = number("recovery_parts_left");
   state.keys_left = number("recovery_keys_left");
@@ -98,6 +99,7 @@ std::string print_rebuild(const RebuildView& view, OutputFormat format) {
                  {"node", view.node},
                  {"complete", now.done()},
                  {"ranges_left", now.ranges_left},
+                 {"ranges_held_up", now.ranges_held_up},
                  {"keys_left", now.keys_left},
                  {"keys_held_up", now.keys_held_up},
                  {"records", now.records},
@@ -108,10 +110,18 @@ std::string print_rebuild(const RebuildView& view, OutputFormat format) {
                 format);
   }
   const std::string node = "node " + std::to_string(view.node);
+  const std::string way_out = "`greyd accept-loss --help` tells how to go on with what is left.\n";
+  if (now.is_over() && now.ranges_left > 0) {
+    return node + " has no vote in " + counted(now.ranges_left, "range") +
+           ", and cannot get it back" +
+           (now.waits_for.empty() ? "" : ": the same is lost at " + nodes_text(now.waits_for)) +
+           ".\n" + way_out;
+  }
   if (now.is_over() && !now.done()) {
     return node + " votes in all of its ranges, but not on " + counted(now.keys_held_up, "key") +
            " that another node cannot read either.\nIts log names them: look for \"cannot be "
-           "mended\".\n";
+           "mended\".\n" +
+           way_out;
   }
   if (!now.done()) {
     std::string out = node + " has no vote yet " +

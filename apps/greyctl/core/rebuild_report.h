@@ -13,18 +13,21 @@ namespace grey::ctl {
 /// What a node's status document says of it. All zero: it has lost nothing.
 struct RebuildState {
   std::uint64_t ranges_lost = 0;
-  std::uint64_t ranges_left = 0;  // in which it has no vote yet
-  std::uint64_t parts_lost = 0;   // of the ring
+  std::uint64_t ranges_left = 0;     // in which it has no vote yet
+  std::uint64_t ranges_held_up = 0;  // of those: lost at another node, too
+  std::uint64_t parts_lost = 0;      // of the ring
   std::uint64_t parts_left = 0;
   std::uint64_t keys_left = 0;     // whose records are damaged
   std::uint64_t keys_held_up = 0;  // of those: at another node, too
   std::uint64_t records = 0;       // taken over so far
   std::uint64_t bytes = 0;
-  std::vector<std::uint32_t> waits_for = {};  // nodes that do not answer
+  std::vector<std::uint32_t> waits_for = {};  // nodes that do not answer, or have lost the same
 
   bool done() const noexcept { return ranges_left == 0 && keys_left == 0; }
   /// What is left, if anything, will not come back by waiting.
-  bool is_over() const noexcept { return ranges_left == 0 && keys_left <= keys_held_up; }
+  bool is_over() const noexcept {
+    return ranges_left <= ranges_held_up && keys_left <= keys_held_up;
+  }
 };
 
 RebuildState rebuild_state_of(const Json& document);

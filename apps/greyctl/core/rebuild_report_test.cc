@@ -75,5 +75,20 @@ TEST(RebuildReport, KeysThatAreDamagedElsewhereTooAreNotWaitedFor) {
   EXPECT_FALSE(held_up.now.is_over());
 }
 
+TEST(RebuildReport, RangesThatAreLostElsewhereTooAreNotWaitedFor) {
+  RebuildView view{2, {}, {}, {}};
+  view.now = rebuild_state_of({{"counters",
+                                {{"recovery_ranges_left", 5u},
+                                 {"recovery_ranges_held_up", 5u},
+                                 {"recovery_waits_for_node_3", 5u}}}});
+  EXPECT_TRUE(view.now.is_over());
+  EXPECT_EQ(print_rebuild(view, OutputFormat::table),
+            "node 2 has no vote in 5 ranges, and cannot get it back: the same is lost at node 3.\n"
+            "`greyd accept-loss --help` tells how to go on with what is left.\n");
+  EXPECT_EQ(Json::parse(print_rebuild(view, OutputFormat::json))["ranges_held_up"], 5);
+  view.now.ranges_left = 6;
+  EXPECT_FALSE(view.now.is_over());
+}
+
 }  // namespace
 }  // namespace grey::ctl
