@@ -131,11 +131,13 @@ TEST(Simulation, ReplicasAreSwampedUntilTheFaultsEnd) {
   }
 }
 
-// A crash while a faulty large value was replaced left its key absent (113). The other two were
+// A crash while a faulty large value was replaced left its key absent (113). The next two were
 // the simulator's own: it waited for a busy range's sums, and for damage that nobody had met.
+// After an accepted loss a replica had forgotten its purge floor (the last three).
 TEST(Simulation, SeedsThatOnceFailed) {
-  const std::pair<const char*, std::uint64_t> runs[] = {
-      {"hostile", 113}, {"forgetful", 257}, {"leaves", 182}};
+  const std::pair<const char*, std::uint64_t> runs[] = {{"hostile", 113},     {"forgetful", 257},
+                                                        {"leaves", 182},      {"mistrusted", 1450},
+                                                        {"mistrusted", 2110}, {"mistrusted", 3462}};
   for (const auto& [profile, seed] : runs) {
     EXPECT_EQ(run_simulation({.seed = seed, .profile = profile, .bugs = {}})->violation, "")
         << profile << " " << seed;

@@ -18,9 +18,8 @@ void CopyAnswers::on_copy(CopyRequest request, std::move_only_function<void(Resu
   if (request.epoch != replica_.epoch()) return done(fail(ErrorCode::wrong_epoch));
   const RangeToken range = request.range;
   if (replica_.leaves().tree_of(range) == nullptr) return done(fail(ErrorCode::not_replica));
-  const bool was_whole = is_whole(range);
   const bool wants_remains = request.fence.has_value();
-  if (!was_whole && !wants_remains) return done(fail(ErrorCode::replica_recovering));
+  if (!wants_remains && !is_whole(range)) return done(fail(ErrorCode::replica_recovering));
   if (wants_remains && request.fence->epoch != request.epoch) {
     return done(fail(ErrorCode::wrong_epoch));
   }
@@ -38,12 +37,9 @@ void CopyAnswers::on_copy(CopyRequest request, std::move_only_function<void(Resu
           if (alive.expired()) return;
           if (*faulty) replica_.report_fault(range, (*faulty)->token);
           if (!body) return done(std::move(body));
-          if (was_whole && is_whole(range)) {
-            // Only now: it has to cover what was purged while the job ran.
-            set_purge_floor(*body, replica_.purge_floor_of(range));
-          } else if (!wants_remains) {
-            return done(fail(ErrorCode::replica_recovering));
-          }
+          if (!wants_remains && !is_whole(range)) return done(fail(ErrorCode::replica_recovering));
+          // Only now: it has to cover what was purged while the job ran.
+          set_purge_floor(*body, replica_.purge_floor_of(range));
           replica_.when_durable([body = std::move(body), done = std::move(done)]() mutable {
             done(std::move(body));
           });

@@ -26,8 +26,7 @@ class CopyAnswers {
   /// storage. Fails with wrong_epoch; not_replica; replica_recovering, as nobody can say
   /// what it has forgotten; and as the engine's reads do. The answer is an encoded CopyReply, made
   /// off the executor's thread: it may be large.
-  /// A request with a fence gets what is left of a lost range, with no purge floor: a record that
-  /// is not among the remains need not have been removed.
+  /// A request with a fence gets what is left of a lost range, too.
   void on_copy(CopyRequest request, std::move_only_function<void(Result<Bytes>)> done);
 
  private:

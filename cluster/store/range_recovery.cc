@@ -141,12 +141,11 @@ void RangeRecovery::make_fence() {
   store_.replica().note_lives(lives_);
   // Who has lost the range promises nothing to others, but has to hold the fence: this one takes it
   // by itself, the others with COPY.
-  std::vector<NodeId> excepted = lost_;
-  if (!part_) excepted.push_back(store_.self());
+  if (!part_) lost_.push_back(store_.self());
   // A sound record goes with its faulty promise, and may be the last one: it is copied like
   // others'.
   if (accepts_loss_) others_.push_back(store_.self());
-  store_.fence(range_, round_, excepted, guarded([this](const Result<Ballot>& fence) {
+  store_.fence(range_, round_, lost_, guarded([this](const Result<Ballot>& fence) {
                  if (!fence) {
                    return finish(Failure{{fence.error().code,
                                           "not all other replicas of the range answer, or one of "
@@ -212,7 +211,7 @@ void RangeRecovery::ask_for_copies(std::size_t peer) {
   const NodeId node = others_[peer];
   if (known_.size() > copy_limit::known) shorten_page();
   CopyRequest request{store_.ring().topology().epoch, range_, page_, lives_, {}};
-  if (accepts_loss_) request.fence = fence_;
+  if (is_lost(node)) request.fence = fence_;
   for (const KnownRecord& known : known_) {
     if (page_.contains(known.key.token, known.key.packed)) request.known.push_back(known.mark);
   }
@@ -250,8 +249,7 @@ void RangeRecovery::open_answer(std::size_t peer, SharedBytes body) {
         if (part_ && !accepts_loss_ && !(*page)->faulty.empty()) {
           return finish(held_up_by(others_[peer], (*page)->faulty.front()));
         }
-        if (bugs_.has(PlantedBug::remains_passed_over) &&
-            std::ranges::count(lost_, others_[peer]) > 0) {
+        if (bugs_.has(PlantedBug::remains_passed_over) && is_lost(others_[peer])) {
           (*page)->records.clear();
         }
         take_copies(*std::move(*page));
@@ -273,10 +271,18 @@ void RangeRecovery::take_copies(CopiedPage page) {
   }
 }
 
+bool RangeRecovery::has_a_replica_restarted() const {
+  return std::ranges::any_of(lives_, [this](const Life& life) {
+    return std::ranges::find(others_, life.node) != others_.end() &&
+           store_.replica().lives().last_of(life.node).incarnation > life.incarnation;
+  });
+}
+
 Ballot RangeRecovery::removed_up_to(std::uint16_t holders) const {
   Ballot floor;
   for (std::size_t i = 0; i < answers_.size(); ++i) {
-    if ((holders >> i & 1) == 0) floor = std::max(floor, answers_[i].purge_floor);
+    if ((holders >> i & 1) != 0 || is_lost(others_[i])) continue;
+    floor = std::max(floor, answers_[i].purge_floor);
   }
   return floor;
 }
@@ -285,6 +291,10 @@ Ballot RangeRecovery::removed_up_to(std::uint16_t holders) const {
 // there has been nothing since the purge floor. Without that a removed value that one of them has
 // learnt late would have a majority again.
 void RangeRecovery::restore() {
+  // It may have lost what it has sent, and gone on with what was here (rule 21).
+  if (has_a_replica_restarted()) {
+    return finish(Failure{{ErrorCode::cancelled, "another replica has started again"}, 0});
+  }
   std::map<RecordPlace, Findings> found;
   for (std::size_t at = 0; at < known_.size(); ++at) {
     const KnownRecord& known = known_[at];

@@ -19,6 +19,7 @@
 //
 // Thread-safety: loop's thread only.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -115,7 +116,10 @@ class RangeRecovery {
   void shorten_page();
   void open_answer(std::size_t peer, SharedBytes body);
   void take_copies(CopiedPage page);
-  /// The largest purge floor of those who have no record of the key: what is older was removed.
+  bool is_lost(NodeId node) const { return std::ranges::find(lost_, node) != lost_.end(); }
+  bool has_a_replica_restarted() const;
+  /// The largest purge floor of those who have no record of the key and have lost none: what is
+  /// older was removed.
   Ballot removed_up_to(std::uint16_t holders) const;
   void restore();
   void restore(const KeyName& key, RestoreRequest request);
@@ -141,7 +145,7 @@ class RangeRecovery {
 
   std::uint64_t round_ = 0;
   std::vector<Life> lives_;
-  std::vector<NodeId> lost_;  // of `others_`: they have lost the range, too
+  std::vector<NodeId> lost_;  // replicas that have lost the range; with the fence, this one too
   std::size_t awaited_ = 0;
   Ballot fence_;
   Ballot purge_floor_;

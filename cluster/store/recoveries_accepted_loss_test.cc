@@ -109,6 +109,16 @@ TEST_F(AcceptedLossTest, WhatALostReplicaLacksHasNotBeenPurged) {
   start({1, 2});
   wait_and_accept();
   EXPECT_TRUE(read(keys_[0]).record.has_value());
+  EXPECT_EQ(read(keys_[1]).record.ballot, in_round(5)) << "its floor is not forgotten, though";
+}
+
+TEST_F(AcceptedLossTest, WhatAReplicasEarlierLifeHasSentIsNotStored) {
+  for (const NodeId id : {2, 3}) write(id, keys_[0], 1);
+  boot(1, true);
+  change_copies_ = [this](Bytes&) { store(1).replica().note_lives({{3, 9}}); };
+  RecoveryCounters counters;
+  EXPECT_EQ(recover(counters).value().error.code, ErrorCode::cancelled);
+  EXPECT_EQ(counters.records, 0u);
 }
 
 TEST_F(AcceptedLossTest, WhatAWholeReplicaHasPurgedStaysRemoved) {
