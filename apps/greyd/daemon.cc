@@ -237,8 +237,12 @@ Result<int> serve(const Surroundings& around, const Footing& on) {
           [&process = on.process, signal] { process.on_signal(signal); });
     });
     const std::jthread loss_requests = watch_for_loss_requests(
-        around.config.data_dir, environment.incarnation, [&](const auto& done) {
+        around.config.data_dir, environment.incarnation,
+        [&](const auto& done) {
           transport.post_from_any_thread([&node, done] { node.accept_loss(done); });
+        },
+        [&logger = around.log.logger()](const Error& error) {
+          logger.error("accept-loss: {}", error.message());
         });
     transport.post_from_any_thread(
         [&] { on.process.start(node, on.listen, [&] { return on.directory.end_memory_loss(); }); });

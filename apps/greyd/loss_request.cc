@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <condition_variable>
 #include <memory>
 #include <mutex>
@@ -71,9 +72,9 @@ Result<AcceptedLoss> request_loss(const std::string& data_dir, std::uint64_t inc
     if (const auto accepted = take_answer(answer)) return *accepted;
   }
   if (::unlink(request.c_str()) == 0) {
-    return fail(
-        ErrorCode::deadline_exceeded,
-        "no node on " + data_dir + " takes the request, so nothing is accepted; it has to run");
+    return fail(ErrorCode::deadline_exceeded,
+                "no node on " + data_dir +
+                    " takes the request, so nothing is accepted; if it runs, see its log");
   }
   return fail(
       ErrorCode::outcome_unknown,
@@ -81,20 +82,24 @@ Result<AcceptedLoss> request_loss(const std::string& data_dir, std::uint64_t inc
 }
 
 std::jthread watch_for_loss_requests(std::string data_dir, std::uint64_t incarnation,
-                                     LossAcceptor accept) {
-  return std::jthread([data_dir = std::move(data_dir), incarnation,
-                       accept = std::move(accept)](const std::stop_token& stop) {
+                                     LossAcceptor accept,
+                                     std::function<void(const Error&)> on_error) {
+  return std::jthread([data_dir = std::move(data_dir), incarnation, accept = std::move(accept),
+                       on_error = std::move(on_error)](const std::stop_token& stop) {
     const std::string request = request_path(data_dir, incarnation);
     const auto mailbox = std::make_shared<Mailbox>();
     while (!stop.stop_requested()) {
       if (const auto accepted = mailbox->take(stop, node_look_interval)) {
-        // If this fails the command says that it has no answer, and the log has it all.
-        (void)storage::write_file_durably(
+        const Status written = storage::write_file_durably(
             data_dir, answer_name,
             std::to_string(accepted->ranges) + " " + std::to_string(accepted->keys) + "\n");
-      } else if (!stop.stop_requested() && ::access(request.c_str(), F_OK) == 0 &&
-                 ::unlink(request.c_str()) == 0) {
-        accept([mailbox](AcceptedLoss answer) { mailbox->put(answer); });
+        if (!written) on_error(written.error());
+      } else if (!stop.stop_requested() && ::access(request.c_str(), F_OK) == 0) {
+        if (::unlink(request.c_str()) == 0) {
+          accept([mailbox](AcceptedLoss answer) { mailbox->put(answer); });
+        } else if (const int number = errno; number != ENOENT) {  // else it was withdrawn
+          on_error(storage::storage_error(number, "removing " + request));
+        }
       }
     }
   });
