@@ -31,12 +31,7 @@ class DamagedFiles : public ::testing::Test {
 
   /// Of node 2.
   std::uint64_t figure(std::string_view name) {
-    const auto status = scene_.status(client_, 2);
-    if (!status) return 0;
-    for (const auto& [key, value] : status->counters) {
-      if (key == name) return value;
-    }
-    return 0;
+    return scene_.figure(client_, 2, name).value_or(0);
   }
   std::string log() const { return scene_.cluster.log_tail(2, 100); }
   /// The largest file of node 2's database whose name ends so.
@@ -99,6 +94,30 @@ TEST_F(DamagedFiles, ATableThatNoClientAsksForIsFoundToo) {
   flip_a_bit(largest(".sst"));
   await_healing();
   ASSERT_TRUE(succeeded(scene_.cluster.kill(1)));
+  EXPECT_THAT(load_->verify(), testing::IsEmpty());
+}
+
+TEST_F(DamagedFiles, ATableBesideALostDiskIsMendedOnceTheLossIsAccepted) {
+  ASSERT_THAT(load_->verify(), testing::IsEmpty());  // now the third has all of it
+  ASSERT_TRUE(succeeded(scene_.cluster.replace(1)));
+  flip_a_bit(largest(".sst"));
+  ASSERT_TRUE(succeeded(scene_.cluster.start(2)));
+  ASSERT_TRUE(eventually([&] { return figure("recovery_ranges_left") > 0; }, patience)) << log();
+  ASSERT_TRUE(succeeded(scene_.cluster.start(1)));
+  ASSERT_TRUE(eventually(
+      [&] {
+        const std::uint64_t held_up = figure("recovery_ranges_held_up");
+        return held_up > 0 && held_up == figure("recovery_ranges_left");
+      },
+      patience))
+      << log();
+
+  EXPECT_EQ(scene_.run_greyd(2, {"accept-loss", "--yes"}).exit_status, 0);
+  for (const std::uint32_t node : {2u, 1u}) {
+    ASSERT_TRUE(eventually(
+        [&] { return scene_.figure(client_, node, "recovery_ranges_left") == 0u; }, patience));
+  }
+  ASSERT_TRUE(succeeded(scene_.cluster.kill(3)));
   EXPECT_THAT(load_->verify(), testing::IsEmpty());
 }
 

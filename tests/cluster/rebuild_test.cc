@@ -7,7 +7,6 @@
 #include "storage/data_directory/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "tests/cluster/history_clients.h"
-#include "tests/cluster/program.h"
 #include "tests/cluster/scene.h"
 #include "transport/select/make_transport.h"
 
@@ -22,12 +21,7 @@ class Rebuild : public ::testing::Test {
 
   /// A figure of the node's status; nothing if it does not answer.
   std::optional<std::uint64_t> figure(std::uint32_t node, std::string_view name) {
-    const auto status = scene_.status(client_, node);
-    if (!status) return std::nullopt;
-    for (const auto& [key, value] : status->counters) {
-      if (key == name) return value;
-    }
-    return 0;
+    return scene_.figure(client_, node, name);
   }
   bool votes_everywhere(std::uint32_t node) {
     return figure(node, "recovered_ranges").value_or(0) > 0 &&
@@ -39,10 +33,7 @@ class Rebuild : public ::testing::Test {
   }
 
   ProgramEnd accept_loss(std::uint32_t node) {
-    const auto& at = scene_.cluster.nodes()[node - 1];
-    return run_program({GREYD_PROGRAM, "accept-loss", "--yes", "--config", at.config, "--node",
-                        std::to_string(node), "--data-dir", at.data_dir},
-                       scene_.directory.path());
+    return scene_.run_greyd(node, {"accept-loss", "--yes"});
   }
 
   Scene scene_;
@@ -190,10 +181,7 @@ TEST_F(RebuildOfShards, ThreeOldDisksGoOnWithTheNewestThatAnyHas) {
     ASSERT_TRUE(succeeded(scene_.cluster.kill(node.id)));
     fs::remove_all(node.data_dir);
     fs::rename(node.data_dir + ".backup", node.data_dir);
-    const ProgramEnd replaced =
-        run_program({GREYD_PROGRAM, "init", "--replace", "--config", node.config, "--node",
-                     std::to_string(node.id), "--data-dir", node.data_dir},
-                    scene_.directory.path());
+    const ProgramEnd replaced = scene_.run_greyd(node.id, {"init", "--replace"});
     ASSERT_EQ(replaced.exit_status, 0) << replaced.output;
   }
   ASSERT_NO_FATAL_FAILURE(scene_.start_all());

@@ -103,4 +103,22 @@ std::optional<protocol::NodeStatus> Scene::status(SyncClient& client, std::uint3
   return *std::move(decoded);
 }
 
+std::optional<std::uint64_t> Scene::figure(SyncClient& client, std::uint32_t node,
+                                           std::string_view name) const {
+  const auto told = status(client, node);
+  if (!told) return std::nullopt;
+  for (const auto& [key, value] : told->counters) {
+    if (key == name) return value;
+  }
+  return 0;
+}
+
+ProgramEnd Scene::run_greyd(std::uint32_t node, std::vector<std::string> words) const {
+  const auto& at = cluster.nodes()[node - 1];
+  words.insert(words.begin(), GREYD_PROGRAM);
+  words.insert(words.end(),
+               {"--config", at.config, "--node", std::to_string(node), "--data-dir", at.data_dir});
+  return run_program(words, directory.path());
+}
+
 }  // namespace grey::cluster_test

@@ -3,6 +3,8 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include <gmock/gmock.h>
 #include <grey/sync_client.h>
@@ -13,6 +15,7 @@
 #include "base/clock.h"
 #include "protocol/node_status.h"
 #include "storage/testing/temporary_directory.h"
+#include "tests/cluster/program.h"
 
 namespace grey::cluster_test {
 
@@ -53,6 +56,11 @@ class Scene {
   }
   /// What a node says of itself; nothing if it does not answer.
   std::optional<protocol::NodeStatus> status(SyncClient& client, std::uint32_t node) const;
+  /// A counter of that; 0 if it has no such one.
+  std::optional<std::uint64_t> figure(SyncClient& client, std::uint32_t node,
+                                      std::string_view name) const;
+  /// `greyd` with these words, and the node's configuration and data directory.
+  ProgramEnd run_greyd(std::uint32_t node, std::vector<std::string> words) const;
 
   SystemClock clock;
   storage::TemporaryDirectory directory;

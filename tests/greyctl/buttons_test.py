@@ -24,6 +24,12 @@ class Buttons(Case):
     def press(self, *words, code=OK):
         return self.expect(code, "dev", *words, "-o", "json")
 
+    def greyd(self, node, *words, directory="grey-dev"):
+        return subprocess.run(
+            [GREYD, *words, "--config", f"{directory}/grey.yaml", "--node", str(node),
+             "--data-dir", f"{directory}/node{node}"], capture_output=True, text=True, timeout=60,
+            cwd=self.directory, env=clean_environment(self.directory), check=False)
+
     def puts_are_refused(self, key):
         ended = self.greyctl("put", key, "refused", "--timeout", "2s")
         self.assertIn(ended.code, REFUSED, ended.err)
@@ -115,21 +121,28 @@ class Buttons(Case):
         self.assertEqual(held_up["ranges_held_up"], held_up["ranges_left"])
         self.assertEqual(held_up["waits_for"], [1])
 
-        def accept_loss(*more):
-            return subprocess.run(
-                [GREYD, "accept-loss", "--config", "grey-dev/grey.yaml", "--node", "2", "--data-dir",
-                 "grey-dev/node2", *more], capture_output=True, text=True, timeout=60,
-                cwd=self.directory, env=clean_environment(self.directory), check=False)
-
-        unconfirmed = accept_loss()
+        unconfirmed = self.greyd(2, "accept-loss")
         self.assertEqual(unconfirmed.returncode, USAGE)
         self.assertIn("MAY BE UNDONE", unconfirmed.stderr)
         self.assertIn("greyd accept-loss", self.expect(DEGRADED, "rebuild", "2").text)
-        confirmed = accept_loss("--yes")
+        confirmed = self.greyd(2, "accept-loss", "--yes")
         self.assertEqual(confirmed.returncode, OK, confirmed.stderr)
         self.expect(OK, "rebuild", "2")
         self.expect(OK, "rebuild", "1")  # it follows by itself
         self.eventually(lambda: self.greyctl("get", "k").out == b"left at one")
+
+    def test_the_only_node_goes_on_from_a_backup(self):
+        self.endpoints = self.dev("--data-dir", "lone", "--nodes", "1").endpoints
+        self.eventually(lambda: self.greyctl("put", "k", "backed up").code == OK)
+        self.press("kill", "1", "--data-dir", "lone")
+        self.assertEqual(self.greyd(1, "init", "--replace", directory="lone").returncode, OK)
+        self.press("restart", "1", "--data-dir", "lone")
+        self.assertIn("greyd accept-loss", self.expect(DEGRADED, "rebuild", "1").text)
+        self.assertNotEqual(self.greyctl("get", "k", "--timeout", "1s").code, OK)
+        self.assertEqual(self.greyd(1, "accept-loss", "--yes", directory="lone").returncode, OK)
+        self.expect(OK, "rebuild", "1")
+        self.assertEqual(self.expect(OK, "get", "k").out, b"backed up")
+        self.expect(OK, "put", "k", "afterwards")
 
     def test_repair_status_tells_when_all_replicas_are_alike(self):
         self.eventually(self.is_healthy)
