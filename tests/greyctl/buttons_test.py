@@ -131,9 +131,9 @@ class Buttons(Case):
         self.expect(OK, "rebuild", "1")  # it follows by itself
         self.eventually(lambda: self.greyctl("get", "k").out == b"left at one")
 
-    def test_the_only_node_goes_on_from_a_backup(self):
+    def test_the_only_node_goes_on_with_a_disk_that_was_declared_old(self):
         self.endpoints = self.dev("--data-dir", "lone", "--nodes", "1").endpoints
-        self.eventually(lambda: self.greyctl("put", "k", "backed up").code == OK)
+        self.eventually(lambda: self.greyctl("put", "k", "before").code == OK)
         self.press("kill", "1", "--data-dir", "lone")
         self.assertEqual(self.greyd(1, "init", "--replace", directory="lone").returncode, OK)
         self.press("restart", "1", "--data-dir", "lone")
@@ -141,7 +141,7 @@ class Buttons(Case):
         self.assertNotEqual(self.greyctl("get", "k", "--timeout", "1s").code, OK)
         self.assertEqual(self.greyd(1, "accept-loss", "--yes", directory="lone").returncode, OK)
         self.expect(OK, "rebuild", "1")
-        self.assertEqual(self.expect(OK, "get", "k").out, b"backed up")
+        self.assertEqual(self.expect(OK, "get", "k").out, b"before")
         self.expect(OK, "put", "k", "afterwards")
 
     def test_repair_status_tells_when_all_replicas_are_alike(self):
