@@ -73,6 +73,7 @@ void RangeSweeps::on_peer_up(NodeId peer) {
   if (const auto awaited = awaited_.find(peer); awaited != awaited_.end()) {
     awaited->second.back_since = executor_.now();
   }
+  away_since_.erase(peer);  // the comparisons with it tell now what anybody lacks
   catching_up_[peer] = {.since = executor_.now()};
   forget_sync_with(peer);  // whatever was thought of it
   compare_all_with(peer, true);
@@ -164,6 +165,7 @@ void RangeSweeps::on_peer_down(NodeId peer) {
   const auto back_since = std::exchange(awaited->second.back_since, std::nullopt);
   const bool has_stayed = back_since && now - *back_since >= options_.away_time;
   if (is_new || has_stayed) awaited->second.until = now + options_.away_time;
+  away_since_[peer] = now;
   catching_up_[peer] = {};
   forget_sync_with(peer);
 }
@@ -195,7 +197,9 @@ std::vector<RangeSync> RangeSweeps::ranges() const {
   std::vector<RangeSync> out;
   out.reserve(own_pairs_);
   for (const Pair& pair : pairs_) {
-    if (pair.is_own) out.push_back(pair.state);
+    if (!pair.is_own) continue;
+    out.push_back(pair.state);
+    if (is_in_doubt(pair)) out.back().in_sync_since.reset();
   }
   return out;
 }
@@ -203,7 +207,18 @@ std::vector<RangeSync> RangeSweeps::ranges() const {
 std::size_t RangeSweeps::in_sync() const noexcept {
   std::size_t count = own_pairs_;
   for (const auto& [peer, catching] : catching_up_) count -= catching.open;
+  if (away_since_.empty()) return count;
+  for (const Pair& pair : pairs_) count -= pair.is_own && is_in_doubt(pair) ? 1 : 0;
   return count;
+}
+
+bool RangeSweeps::is_in_doubt(const Pair& pair) const noexcept {
+  if (!pair.state.in_sync_since) return false;
+  const Ring& ring = store_.ring();
+  return std::ranges::any_of(away_since_, [&](const auto& away) {
+    const auto replicas = ring.replicas_of(*ring.range_ending_at(pair.state.range));
+    return pair.alike_at <= away.second && std::ranges::count(replicas, away.first) > 0;
+  });
 }
 
 // ---- when -------------------------------------------------------------------------------------
@@ -230,6 +245,7 @@ void RangeSweeps::begin(std::size_t pair) {
   if (!peers_.reachable(next.peer)) return set_due(pair, executor_.now() + retry_delay);
   order_.erase({pairs_[pair].due, pair});
   pairs_[pair].under_way = true;
+  pairs_[pair].began = executor_.now();
   ++running_;
   comparer_.compare(next.range, next.peer,
                     [this, alive = std::weak_ptr(alive_), pair](Result<ComparedRange> found) {
@@ -304,8 +320,10 @@ void RangeSweeps::note(Pair& pair, const ComparedRange& found, bool is_in_sync) 
 }
 
 void RangeSweeps::note_in_sync(Pair& pair) {
-  if (pair.state.in_sync_since) return;
   const MonotonicTime now = executor_.now();
+  if (is_in_doubt(pair)) pair.state.in_sync_since = now;
+  pair.alike_at = pair.began;
+  if (pair.state.in_sync_since) return;
   pair.state.in_sync_since = now;
   if (!pair.is_own) return;
   Catching& catching = catching_up_[pair.state.peer];

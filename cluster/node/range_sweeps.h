@@ -69,7 +69,7 @@ struct RangeSync {
   RangeToken range = 0;
   NodeId peer = 0;
   /// None: the last look found more than writes under way, or nobody has looked since the peer came
-  /// up.
+  /// up, or since the loss of another replica that is still away.
   std::optional<MonotonicTime> in_sync_since{};
   std::uint64_t leaves_different = 0;  // when last compared, unless in sync
   std::uint64_t keys_different = 0;
@@ -116,7 +116,9 @@ class RangeSweeps {
     RangeSync state;
     int turn = 0;  // among the pairs of the range
     MonotonicTime due{};
-    bool is_own = true;  // else it is the peer's to compare and to tell of, as a rule
+    MonotonicTime began{};     // the last comparison
+    MonotonicTime alike_at{};  // when the last one began that found them in sync
+    bool is_own = true;        // else it is the peer's to compare and to tell of, as a rule
     bool under_way = false;
     bool is_outdated = false;  // what is under way began before writes may have been missed
     Duration again_delay{};    // the last one; zero: nothing differed
@@ -153,6 +155,8 @@ class RangeSweeps {
     bool has_keys = false;  // since the last comparison for that reason
   };
 
+  /// In sync when last compared, but a replica that has gone since may have written to one of them.
+  bool is_in_doubt(const Pair& pair) const noexcept;
   void compare_all_with(NodeId peer, bool only_own);
   void note_unchecked(RangeToken range, MonotonicTime due);
   void note_ranges_of_those_away();
@@ -184,6 +188,7 @@ class RangeSweeps {
   std::map<NodeId, Catching> catching_up_;
   std::map<NodeId, Missed> missed_;  // not compared since
   std::map<NodeId, Awaited> awaited_;
+  std::map<NodeId, MonotonicTime> away_since_;
   std::map<RangeToken, Unchecked> unchecked_;
   std::size_t own_pairs_ = 0;
   std::size_t running_ = 0;

@@ -93,7 +93,7 @@ TEST_F(RangeSweepsTest, InSyncIsSaidOnlyOfWhatWasCompared) {
   write(1, 51, "missed ", 40);
   EXPECT_GT(open(1), 0u);
   for (const auto& range : w_.process(1).node().status(true).ranges) {
-    EXPECT_EQ(range.state, range.peer == 3 ? "peer_down" : "in_sync");
+    EXPECT_EQ(range.state, range.peer == 3 ? "peer_down" : "unknown");
   }
   w_.process(3).boot();
   ASSERT_TRUE(w_.world.run_until([&] { return all_in_sync(); }, 20s));
@@ -382,6 +382,13 @@ TEST_F(OneIsBackAndAnotherAway, KeysThatNeedTheOtherHoldUpNoOthers) {
   EXPECT_EQ(open_pairs(), 0u);
 }
 
+TEST_F(OneIsBackAndAnotherAway, ALossPutsNoOtherRangesInDoubt) {
+  w_.process(3).boot();
+  w_.world.run_for(15s);
+  stop(4);
+  EXPECT_EQ(open_pairs(), 0u);
+}
+
 TEST_F(OneIsBackAndAnotherAway, HintsForTheOtherHoldUpNoComparison) {
   for (const NodeId id : {1, 2, 4, 5}) stop(id);  // their hints are gone
   for (const NodeId id : {1, 2, 5}) w_.process(id).boot();
@@ -443,6 +450,30 @@ TEST_F(NodeThatStaysAway, HasTheOthersCompareWhatTheyGotFromIt) {
   write_past_node_3(3s);
   w_.world.run_for(all_time_);
   EXPECT_EQ(sums_of(2), sums_of(3));
+}
+
+TEST_F(NodeThatStaysAway, LeavesTheOthersNotInSyncUntilTheyHaveCompared) {
+  write_past_node_3(3s);
+  w_.world.run_for(10s);
+  std::size_t in_sync = 0;
+  for (const MonotonicTime end = w_.world.now() + all_time_; w_.world.now() < end;) {
+    w_.world.run_for(10s);
+    const auto second = sums_of(2), third = sums_of(3);
+    in_sync = 0;
+    for (const NodeId id : {2, 3}) {
+      const RangeSweeps& sweeps = w_.process(id).node().sweeps();
+      std::size_t told = 0;
+      for (const RangeSync& pair : sweeps.ranges()) {
+        if (!pair.in_sync_since) continue;
+        ++told;
+        ASSERT_EQ(second.at(pair.range), third.at(pair.range));
+        ASSERT_GT(*pair.in_sync_since, end - all_time_);
+      }
+      ASSERT_EQ(sweeps.in_sync(), told);
+      in_sync += told;
+    }
+  }
+  EXPECT_EQ(in_sync, sums_of(2).size());
 }
 
 // Node 3 has had its comparison by then. Node 2 cannot leave the half of the ranges to it.
