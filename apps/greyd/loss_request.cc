@@ -88,18 +88,21 @@ std::jthread watch_for_loss_requests(std::string data_dir, std::uint64_t incarna
                        on_error = std::move(on_error)](const std::stop_token& stop) {
     const std::string request = request_path(data_dir, incarnation);
     const auto mailbox = std::make_shared<Mailbox>();
+    bool is_stuck = false;  // the request cannot be removed, and that has been said
     while (!stop.stop_requested()) {
       if (const auto accepted = mailbox->take(stop, node_look_interval)) {
         const Status written = storage::write_file_durably(
             data_dir, answer_name,
             std::to_string(accepted->ranges) + " " + std::to_string(accepted->keys) + "\n");
         if (!written) on_error(written.error());
-      } else if (!stop.stop_requested() && ::access(request.c_str(), F_OK) == 0) {
-        if (::unlink(request.c_str()) == 0) {
-          accept([mailbox](AcceptedLoss answer) { mailbox->put(answer); });
-        } else if (const int number = errno; number != ENOENT) {  // else it was withdrawn
-          on_error(storage::storage_error(number, "removing " + request));
-        }
+      } else if (stop.stop_requested() || ::access(request.c_str(), F_OK) != 0) {
+        is_stuck = false;
+      } else if (::unlink(request.c_str()) == 0) {
+        is_stuck = false;
+        accept([mailbox](AcceptedLoss answer) { mailbox->put(answer); });
+      } else if (const int number = errno; number != ENOENT) {  // else it was withdrawn
+        if (!is_stuck) on_error(storage::storage_error(number, "removing " + request));
+        is_stuck = true;
       }
     }
   });

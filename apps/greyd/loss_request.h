@@ -27,7 +27,8 @@ Result<cluster::AcceptedLoss> request_loss(const std::string& data_dir, std::uin
 using LossAcceptor = std::function<void(std::function<void(cluster::AcceptedLoss)>)>;
 
 /// The node's side: looks for a request every second, on a thread of its own, as a disk may stall.
-/// `on_error` is called there if a request cannot be removed, and so is not taken, or not answered.
+/// `on_error` is called there, once, if a request cannot be removed, and so is not taken, or cannot
+/// be answered.
 std::jthread watch_for_loss_requests(std::string data_dir, std::uint64_t incarnation,
                                      LossAcceptor accept,
                                      std::function<void(const Error&)> on_error);

@@ -69,10 +69,12 @@ TEST_F(LossRequest, ThatIsTakenAndNotAnsweredIsOfUnknownOutcome) {
 }
 
 // Directories are in the way, as permissions would not be for root.
-TEST_F(LossRequest, ThatCannotBeRemovedIsNotTakenAndToldOf) {
+TEST_F(LossRequest, ThatCannotBeRemovedIsNotTakenAndToldOfOnce) {
   std::filesystem::create_directory(directory_.path() + "/accept-loss.7");
   const std::jthread node = start_node(7);
   EXPECT_THAT(await_error(), testing::HasSubstr("accept-loss.7"));
+  std::this_thread::sleep_for(2500ms);  // two more looks
+  EXPECT_EQ(errors_, 1);
   EXPECT_EQ(taken_, 0);
 }
 
