@@ -2,6 +2,7 @@
 
 import os
 import pty
+import shutil
 import signal
 import stat
 import subprocess
@@ -131,17 +132,24 @@ class Buttons(Case):
         self.expect(OK, "rebuild", "1")  # it follows by itself
         self.eventually(lambda: self.greyctl("get", "k").out == b"left at one")
 
-    def test_the_only_node_goes_on_with_a_disk_that_was_declared_old(self):
+    def test_the_only_node_goes_on_from_a_backup(self):
         self.endpoints = self.dev("--data-dir", "lone", "--nodes", "1").endpoints
-        self.eventually(lambda: self.greyctl("put", "k", "before").code == OK)
+        self.eventually(lambda: self.greyctl("put", "k", "backed up").code == OK)
+        disk, backup = (os.path.join(self.directory, name) for name in ("lone/node1", "backup"))
         self.press("kill", "1", "--data-dir", "lone")
+        shutil.copytree(disk, backup)
+        self.press("restart", "1", "--data-dir", "lone")
+        self.eventually(lambda: self.greyctl("put", "k", "lost").code == OK)
+        self.press("kill", "1", "--data-dir", "lone")
+        shutil.rmtree(disk)
+        os.rename(backup, disk)
         self.assertEqual(self.greyd(1, "init", "--replace", directory="lone").returncode, OK)
         self.press("restart", "1", "--data-dir", "lone")
         self.assertIn("greyd accept-loss", self.expect(DEGRADED, "rebuild", "1").text)
-        self.assertNotEqual(self.greyctl("get", "k", "--timeout", "1s").code, OK)
+        self.assertIn(self.greyctl("get", "k", "--timeout", "1s").code, (NO_QUORUM, DEADLINE))
         self.assertEqual(self.greyd(1, "accept-loss", "--yes", directory="lone").returncode, OK)
         self.expect(OK, "rebuild", "1")
-        self.assertEqual(self.expect(OK, "get", "k").out, b"before")
+        self.assertEqual(self.expect(OK, "get", "k").out, b"backed up")
         self.expect(OK, "put", "k", "afterwards")
 
     def test_repair_status_tells_when_all_replicas_are_alike(self):
