@@ -8,10 +8,9 @@ if(NOT GREY_COMPARE)
   return()
 endif()
 
-pkg_check_modules(GRPC REQUIRED IMPORTED_TARGET grpc++)
-pkg_check_modules(PROTOBUF REQUIRED IMPORTED_TARGET protobuf)
-find_program(PROTOC protoc REQUIRED)
-find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin REQUIRED)
+# Not by pkg-config, which walks every path through Abseil's dependencies: a minute on a slow machine.
+find_package(Protobuf REQUIRED)
+find_package(gRPC CONFIG REQUIRED)
 
 # Generated code keeps to nobody's warnings.
 set(generated ${CMAKE_CURRENT_BINARY_DIR}/generated)
@@ -21,15 +20,16 @@ foreach(name etcd_rpc echo)
   set(files ${generated}/${name}.pb.cc ${generated}/${name}.grpc.pb.cc)
   add_custom_command(
     OUTPUT ${files} ${generated}/${name}.pb.h ${generated}/${name}.grpc.pb.h
-    COMMAND ${PROTOC} --cpp_out=${generated} --grpc_out=${generated}
-            --plugin=protoc-gen-grpc=${GRPC_CPP_PLUGIN} -I ${CMAKE_CURRENT_SOURCE_DIR}/peers
-            ${name}.proto
+    COMMAND protobuf::protoc --cpp_out=${generated} --grpc_out=${generated}
+            --plugin=protoc-gen-grpc=$<TARGET_FILE:gRPC::grpc_cpp_plugin>
+            -I ${CMAKE_CURRENT_SOURCE_DIR}/peers ${name}.proto
     DEPENDS peers/${name}.proto)
   target_sources(compare_messages PRIVATE ${files})
 endforeach()
 target_compile_options(compare_messages PRIVATE -w)
 target_include_directories(compare_messages SYSTEM PUBLIC ${generated})
-target_link_libraries(compare_messages PUBLIC PkgConfig::GRPC PkgConfig::PROTOBUF)
+# Without its -pthread, under which the compiler refuses our precompiled header.
+target_link_libraries(compare_messages INTERFACE $<LINK_ONLY:gRPC::grpc++>)
 
 grey_program(compare_bare_server
   SOURCES servers/bare_server_main.cc servers/bare_server.cc servers/formats_leader.cc
