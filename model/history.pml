@@ -28,6 +28,9 @@ byte asked; /* bit i: RESOLVE was asked about it, so that only that may answer *
 
 #define BIT(i) (1 << (i))
 #define HAS(set, i) (((set) >> (i)) & 1)
+#ifndef VALUES_BEFORE
+#define VALUES_BEFORE BIT(value_before)
+#endif
 #define IS_CONDITIONAL(i) (kind_of[i] == cas || kind_of[i] == remove_if)
 #define VALUE_OF(operation) \
   ((kind_of[operation] == remove || kind_of[operation] == remove_if) -> ABSENT : (operation))
@@ -85,7 +88,7 @@ inline check_history() {
       fi
     }
     for (done_ : 1 .. BIT(OPERATIONS) - 1) { reachable[done_] = 0 }
-    reachable[0] = BIT(value_before);
+    reachable[0] = VALUES_BEFORE;
     for (done_ : 0 .. BIT(OPERATIONS) - 1) {
       if
       :: reachable[done_] != 0 ->

@@ -45,6 +45,9 @@ byte held_by[BALLOTS + 1]; /* replicas that have granted ACCEPT b, or shown that
 #ifndef IS_DEAD
 #define IS_DEAD(r, b) false
 #endif
+#ifndef STORES
+#define STORES(r) true
+#endif
 #ifndef SAME_EPOCH
 #define SAME_EPOCH(r, b) true
 #define VOTES_IN(r, b) true
@@ -58,7 +61,7 @@ byte held_by[BALLOTS + 1]; /* replicas that have granted ACCEPT b, or shown that
 #define IS_PROMISED_AWAY(r, b) ((b) < promised[r] || (b) < range_promised[r])
 #endif
 #define GRANTS_ACCEPT(r, b) \
-  (HAS(sent, b) && SAME_EPOCH(r, b) && !IS_DEAD(r, b) && \
+  (HAS(sent, b) && STORES(r) && SAME_EPOCH(r, b) && !IS_DEAD(r, b) && \
     (((b) > accepted[r] && !IS_PROMISED_AWAY(r, b)) || ((b) == accepted[r] && !HAS(held_by[b], r))))
 
 /* Rule 5: what is chosen may be taught at any later time, whatever was promised; but nothing is learnt
