@@ -271,11 +271,15 @@ void RangeRecovery::take_copies(CopiedPage page) {
   }
 }
 
-bool RangeRecovery::has_a_replica_restarted() const {
-  return std::ranges::any_of(lives_, [this](const Life& life) {
+// It may have lost what it has sent, and gone on with what was here (rule 21).
+bool RangeRecovery::cancel_after_restart() {
+  const bool has_restarted = std::ranges::any_of(lives_, [this](const Life& life) {
     return std::ranges::find(others_, life.node) != others_.end() &&
            store_.replica().lives().last_of(life.node).incarnation > life.incarnation;
   });
+  if (!has_restarted) return false;
+  finish(Failure{{ErrorCode::cancelled, "another replica has started again"}, 0});
+  return true;
 }
 
 Ballot RangeRecovery::removed_up_to(std::uint16_t holders) const {
@@ -291,10 +295,7 @@ Ballot RangeRecovery::removed_up_to(std::uint16_t holders) const {
 // there has been nothing since the purge floor. Without that a removed value that one of them has
 // learnt late would have a majority again.
 void RangeRecovery::restore() {
-  // It may have lost what it has sent, and gone on with what was here (rule 21).
-  if (has_a_replica_restarted()) {
-    return finish(Failure{{ErrorCode::cancelled, "another replica has started again"}, 0});
-  }
+  if (cancel_after_restart()) return;
   std::map<RecordPlace, Findings> found;
   for (std::size_t at = 0; at < known_.size(); ++at) {
     const KnownRecord& known = known_[at];
@@ -358,7 +359,7 @@ void RangeRecovery::restore(const KeyName& key, RestoreRequest request) {
         if (reply.error == ErrorCode::overloaded) {
           executor_.schedule_after(overloaded_delay, guarded([this, key, request] {
                                      --awaited_;
-                                     restore(key, request);
+                                     if (!cancel_after_restart()) restore(key, request);
                                    }));
           return;
         }

@@ -117,7 +117,8 @@ class RangeRecovery {
   void open_answer(std::size_t peer, SharedBytes body);
   void take_copies(CopiedPage page);
   bool is_lost(NodeId node) const { return std::ranges::find(lost_, node) != lost_.end(); }
-  bool has_a_replica_restarted() const;
+  /// Ends the recovery if another replica has started again, and says whether it has.
+  bool cancel_after_restart();
   /// The largest purge floor of those who have no record of the key and have lost none: what is
   /// older was removed.
   Ballot removed_up_to(std::uint16_t holders) const;

@@ -121,6 +121,26 @@ TEST_F(AcceptedLossTest, WhatAReplicasEarlierLifeHasSentIsNotStored) {
   EXPECT_EQ(counters.records, 0u);
 }
 
+// No COPY waits for these: the new life may have gone on without them by then.
+TEST_F(AcceptedLossTest, NorWhatHasFoundNoRoomBeforeTheNewLifeWasKnown) {
+  const std::vector<KeyName> keys = keys_of_range(2000);
+  for (const KeyName& key : keys) write(3, key, 1);
+  boot(1, true);
+  RecoveryCounters counters;
+  RangeRecovery recovery(store(1), *this, executor_, members_[0]->engine, range_, std::nullopt,
+                         counters, {});
+  std::optional<ErrorCode> end;
+  recovery.start([&](const auto& failure) { end = failure ? failure->error.code : ErrorCode::ok; });
+  const ReplicaCounters& replica = store(1).replica().counters();
+  executor_.run_until([&] { return replica.overloaded > 0; });
+  ASSERT_GT(replica.overloaded, 0u);
+  store(1).replica().note_lives({{3, 9}});
+  const std::uint64_t handed_over = replica.restored;
+  executor_.run_until([&] { return end.has_value(); });
+  EXPECT_EQ(end, ErrorCode::cancelled);
+  EXPECT_EQ(replica.restored, handed_over);
+}
+
 TEST_F(AcceptedLossTest, WhatAWholeReplicaHasPurgedStaysRemoved) {
   write(2, keys_[0], 1);
   raise_floor(3, 5);
