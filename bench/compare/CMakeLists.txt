@@ -10,7 +10,7 @@ endif()
 
 # Not by pkg-config, which walks every path through Abseil's dependencies: a minute on a slow machine.
 find_package(Protobuf REQUIRED)
-find_package(gRPC CONFIG REQUIRED)
+find_package(gRPC CONFIG QUIET REQUIRED)
 
 # Generated code keeps to nobody's warnings.
 set(generated ${CMAKE_CURRENT_BINARY_DIR}/generated)
