@@ -50,6 +50,9 @@ struct DropRequest {};
 struct RestoreRequest {
   Record record;           // absent: nobody has one
   bool is_faulty = false;  // there, so nobody knows what is newest: it becomes faulty here, too
+  /// KnownLives::news() when the sender was last known not to have started again. After any more
+  /// the request is refused as `cancelled`: it may have waited for the disk meanwhile (rule 21).
+  std::uint32_t news_of_lives = 0;
 };
 
 struct ReplicaRequest {

@@ -90,6 +90,7 @@ bool KnownLives::note(const Life& life, std::uint64_t nonce, storage::WriteBatch
   if (newest.incarnation < life.incarnation && newest.incarnation != 0) {
     batch.remove(storage_key({life.node, newest.incarnation}));
   }
+  if (newest.incarnation < life.incarnation) ++news_;
   newest = {life.incarnation, nonce};
   write(life, nonce, batch);
   return true;

@@ -54,6 +54,8 @@ class KnownLives {
   /// Notes a life of another node. What has to be on disk for it is added to `batch`; false if it
   /// is no news.
   bool note(const Life& life, std::uint64_t nonce, storage::WriteBatch& batch);
+  /// How often note() has been told of a newer incarnation.
+  std::uint32_t news() const noexcept { return news_; }
   /// Whether a process may be what it says: `life` is the newest, and this is its only process.
   /// Fails with disk_rolled_back.
   Status check(const Life& life, std::uint64_t nonce) const;
@@ -63,6 +65,7 @@ class KnownLives {
  private:
   NodeId self_;
   std::map<NodeId, Process> newest_;
+  std::uint32_t news_ = 0;
   std::map<std::uint64_t, std::uint64_t> own_nonces_;  // by incarnation; 0: cannot be read
 };
 

@@ -353,10 +353,11 @@ void RangeRecovery::restore() {
 
 void RangeRecovery::restore(const KeyName& key, RestoreRequest request) {
   ++awaited_;
+  request.news_of_lives = store_.replica().lives().news();
   ReplicaRequest message{store_.ring().topology().epoch, range_, key, request};
   store_.replica().handle(
       message, guarded([this, key, request = std::move(request)](const ReplicaReply& reply) {
-        if (reply.error == ErrorCode::overloaded) {
+        if (reply.error == ErrorCode::overloaded || reply.error == ErrorCode::cancelled) {
           executor_.schedule_after(overloaded_delay, guarded([this, key, request] {
                                      --awaited_;
                                      if (!cancel_after_restart()) restore(key, request);

@@ -121,24 +121,43 @@ TEST_F(AcceptedLossTest, WhatAReplicasEarlierLifeHasSentIsNotStored) {
   EXPECT_EQ(counters.records, 0u);
 }
 
-// No COPY waits for these: the new life may have gone on without them by then.
-TEST_F(AcceptedLossTest, NorWhatHasFoundNoRoomBeforeTheNewLifeWasKnown) {
-  const std::vector<KeyName> keys = keys_of_range(2000);
-  for (const KeyName& key : keys) write(3, key, 1);
-  boot(1, true);
-  RecoveryCounters counters;
-  RangeRecovery recovery(store(1), *this, executor_, members_[0]->engine, range_, std::nullopt,
-                         counters, {});
-  std::optional<ErrorCode> end;
-  recovery.start([&](const auto& failure) { end = failure ? failure->error.code : ErrorCode::ok; });
-  const ReplicaCounters& replica = store(1).replica().counters();
-  executor_.run_until([&] { return replica.overloaded > 0; });
-  ASSERT_GT(replica.overloaded, 0u);
-  store(1).replica().note_lives({{3, 9}});
-  const std::uint64_t handed_over = replica.restored;
-  executor_.run_until([&] { return end.has_value(); });
-  EXPECT_EQ(end, ErrorCode::cancelled);
-  EXPECT_EQ(replica.restored, handed_over);
+/// The first node has records that wait for its disk, and more that have found no room to wait in.
+/// No COPY waits for either, so a new life of their sender may go on without them.
+class RestoresUnderWay : public AcceptedLossTest {
+ protected:
+  RestoresUnderWay() : AcceptedLossTest(2) {}
+
+  std::optional<ErrorCode> recover_and_hear_of(const Life& life) {
+    for (const KeyName& key : many_) write(2, key, 1);
+    boot(1, true);
+    RecoveryCounters counters;
+    RangeRecovery recovery(store(1), *this, executor_, members_[0]->engine, range_, std::nullopt,
+                           counters, {});
+    std::optional<ErrorCode> end;
+    recovery.start([&](const auto& failed) { end = failed ? failed->error.code : ErrorCode::ok; });
+    executor_.run_until([&] { return store(1).replica().counters().overloaded > 0; });
+    store(1).replica().note_lives({life});
+    wait();
+    return end;
+  }
+  auto stored() const {
+    return std::ranges::count_if(many_, [this](const KeyName& key) {
+      const Bytes first = record_storage_key(key);
+      return !members_[0]->disk.scan_durable(first, first + '\0', 0).entries.empty();
+    });
+  }
+
+  const std::vector<KeyName> many_ = keys_of_range(2000);
+};
+
+TEST_F(RestoresUnderWay, AreNotStoredOnceTheirSenderHasStartedAgain) {
+  EXPECT_EQ(recover_and_hear_of({2, 9}), ErrorCode::cancelled);
+  EXPECT_EQ(stored(), 0);
+}
+
+TEST_F(RestoresUnderWay, OutlastTheStartOfAnyOtherNode) {
+  EXPECT_EQ(recover_and_hear_of({7, 9}), ErrorCode::ok);
+  EXPECT_EQ(stored(), std::ssize(many_));
 }
 
 TEST_F(AcceptedLossTest, WhatAWholeReplicaHasPurgedStaysRemoved) {

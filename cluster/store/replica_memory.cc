@@ -183,9 +183,9 @@ void Replica::serve_restore(Entry& entry, const ReplicaRequest& request, ReplyCa
   if (entry.load_error != ErrorCode::ok && !is_faulty_here) {
     return refuse(entry.load_error, std::move(reply));
   }
-  if (std::get<RestoreRequest>(request.body).is_faulty) {
-    return make_faulty(entry, request, std::move(reply));
-  }
+  const auto& restore = std::get<RestoreRequest>(request.body);
+  if (restore.news_of_lives != lives_.news()) return refuse(ErrorCode::cancelled, std::move(reply));
+  if (restore.is_faulty) return make_faulty(entry, request, std::move(reply));
   if (is_faulty_here) {
     if (!mendable_.contains(entry.key.token)) return refuse(entry.load_error, std::move(reply));
     end_mending(entry.key.token);
