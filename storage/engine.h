@@ -154,6 +154,12 @@ class Engine {
   /// with overloaded if too many reads wait already.
   virtual void run(ReadJob job, JobCallback done) = 0;
 
+  /// Whether reads by key have lately spent their time waiting for the device. Then each is best a
+  /// job of its own, by run_small(): those of one job wait one after the other.
+  virtual bool is_device_bound() const { return false; }
+  /// As run(), for a job that holds some tens of KiB at most: many of them may wait side by side.
+  virtual void run_small(ReadJob job, JobCallback done) { run(std::move(job), std::move(done)); }
+
   /// As BlockingReader::peek(), but here and now, of what the engine has in memory: it waits for no
   /// device and no other thread's work. Any key may stay unknown, and so may all behind one that
   /// does. Takes some microseconds for each, so it is for a few.

@@ -40,6 +40,7 @@ struct MemoryDiskOptions {
   double bit_rot_chance = 0;          // of each value returned: one bit of it is flipped
   double early_visibility_chance = 0;  // of each commit: reads see it before it is durable
   double cached_chance = 0;            // of each Engine::peek(): it finds its keys in memory
+  bool is_device_bound = false;        // what Engine::is_device_bound() says
   std::size_t capacity_bytes = 0;  // commits that grow the data beyond it: storage_full; 0: none
 };
 

@@ -25,11 +25,16 @@ Peeked peek_kept(const ValueFiles& values, ByteView reference, std::size_t value
   return {true, *std::move(value)};
 }
 
+DeviceWatch::Sample sample_of(const ReadSource& from) {
+  return {from.device, Duration(from.database.GetEnv()->NowNanos())};
+}
+
 }  // namespace
 
 Result<std::optional<Bytes>> Reader::get_beginning(ByteView key, std::size_t value_bytes_max) {
   ++gets_;
   if (!make_readable(key)) return std::unexpected(readable_.error());
+  const auto sample = sample_of(from_);
   const ValueFiles::Lease files = from_.values.lease();
   Bytes stored;
   const auto status = from_.database.Get(options(), key, &stored);
@@ -72,6 +77,7 @@ std::vector<Peeked> Reader::peek(std::span<const Bytes> keys, std::size_t value_
   std::vector<Peeked> peeked(keys.size());
   if (!has_all_ && !from_.committer.are_readable(keys)) return peeked;
   gets_ += keys.size();
+  const auto sample = sample_of(from_);
   const std::vector<rocksdb::Slice> wanted(keys.begin(), keys.end());
   prefetch_places(from_.memtables, wanted);
   std::vector<rocksdb::PinnableSlice> stored(keys.size());

@@ -11,6 +11,7 @@
 
 #include "storage/engine.h"
 #include "storage/rocksdb/committer.h"
+#include "storage/rocksdb/device_watch.h"
 #include "storage/rocksdb/file_scrubber.h"
 #include "storage/rocksdb/value_files.h"
 
@@ -32,6 +33,7 @@ struct ReadSource {
   const ValueFiles& values;
   Committer& committer;
   FileScrubber& files;
+  DeviceWatch& device;
 };
 
 /// For one job. Waits for what has been answered and is not in RocksDB yet, as far as it is looked

@@ -1,5 +1,6 @@
 #include "storage/rocksdb/reader_pool.h"
 
+#include <system_error>
 #include <utility>
 
 #include "base/check.h"
@@ -35,14 +36,14 @@ class ReaderPool::Charge {
   std::size_t bytes_max_;
 };
 
-ReaderPool::ReaderPool(int threads, std::size_t reads_max, std::size_t result_bytes_max,
+ReaderPool::ReaderPool(std::size_t threads_max, std::size_t reads_max, std::size_t result_bytes_max,
                        Priority priority)
-    : reads_max_(reads_max), result_bytes_max_(result_bytes_max) {
-  for (int i = 0; i < threads; ++i)
-    threads_.emplace_back([this, priority] {
-      if (priority == Priority::background) give_way(ProcessorShare::third);
-      run();
-    });
+    : threads_max_(threads_max),
+      reads_max_(reads_max),
+      result_bytes_max_(result_bytes_max),
+      priority_(priority) {
+  const std::lock_guard lock(shared_->mutex);
+  add_thread();
 }
 
 ReaderPool::~ReaderPool() {
@@ -87,12 +88,23 @@ void ReaderPool::submit(std::shared_ptr<Mailbox> mailbox, Read read) {
   shared_->wake.notify_one();
 }
 
+void ReaderPool::add_thread() {
+  try {
+    threads_.emplace_back([this] { run(); });
+  } catch (const std::system_error&) {
+    // The process may have no more. Those that there are will get to it.
+    if (threads_.empty()) throw;
+  }
+}
+
 void ReaderPool::run() {
+  if (priority_ == Priority::background) give_way(ProcessorShare::third);
   std::vector<Task> finished;
-  for (;;) {
+  for (bool has_worked = false;; has_worked = true) {
     Job job;
     {
       std::unique_lock lock(shared_->mutex);
+      if (has_worked) --at_work_;
       shared_->wake.wait(lock, [this] {
         return shared_->stopping ||
                (!shared_->queue.empty() && shared_->result_bytes < result_bytes_max_);
@@ -100,6 +112,7 @@ void ReaderPool::run() {
       if (shared_->stopping) return;
       job = std::move(shared_->queue.front());
       shared_->queue.pop_front();
+      if (++at_work_ == threads_.size() && threads_.size() < threads_max_) add_thread();
     }
     finished.push_back(account(job.read()));
     job.read = nullptr;

@@ -25,7 +25,8 @@ class ReaderPool {
   /// Threads of the background give way to all others (giving_way.h).
   enum class Priority { usual, background };
 
-  ReaderPool(int threads, std::size_t reads_max, std::size_t result_bytes_max,
+  /// Begins with one thread, and adds another whenever all are at work, up to `threads_max`.
+  ReaderPool(std::size_t threads_max, std::size_t reads_max, std::size_t result_bytes_max,
              Priority priority = Priority::usual);
   /// No read may be waiting or under way.
   ~ReaderPool();
@@ -53,13 +54,18 @@ class ReaderPool {
     bool stopping = false;
   };
 
+  void add_thread();
   void run();
   Task account(Finished finished) const;
 
+  const std::size_t threads_max_;
   const std::size_t reads_max_;
   const std::size_t result_bytes_max_;
+  const Priority priority_;
   const std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
+  // With the mutex; none is added once the pool is stopping.
   std::vector<std::thread> threads_;
+  std::size_t at_work_ = 0;
 };
 
 }  // namespace grey::storage

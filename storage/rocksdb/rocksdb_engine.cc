@@ -9,6 +9,7 @@
 
 #include "storage/rocksdb/background_errors.h"
 #include "storage/rocksdb/committer.h"
+#include "storage/rocksdb/device_watch.h"
 #include "storage/rocksdb/file_scrubber.h"
 #include "storage/rocksdb/file_watch.h"
 #include "storage/rocksdb/giving_way.h"
@@ -87,7 +88,8 @@ struct RocksDbEngine::Parts {
   std::unique_ptr<Journal> journal;
   std::unique_ptr<KeptReader> kept_reader;
   std::unique_ptr<ValueFiles> values;
-  std::unique_ptr<ReaderPool> readers;
+  DeviceWatch device;
+  std::unique_ptr<ReaderPool> readers, small_readers;
   std::unique_ptr<LargePuts> large_puts;
   std::unique_ptr<ReaderPool> large_writer;  // one thread: what it "reads" is how a put ended
   std::unique_ptr<Committer> committer;
@@ -95,7 +97,7 @@ struct RocksDbEngine::Parts {
   std::unique_ptr<SpaceKeeper> space;
   std::unique_ptr<FileScrubber> files;
 
-  ReadSource source() const { return {*database, *memtables, *values, *committer, *files}; }
+  ReadSource source() { return {*database, *memtables, *values, *committer, *files, device}; }
   std::uint64_t property(const std::string& name) const {
     std::uint64_t value = 0;
     return database->GetIntProperty(name, &value) ? value : 0;
@@ -111,6 +113,7 @@ class RocksDbEngine::Port final : public Engine {
     // Without the pool's members there is nothing under way: opening failed.
     if (parts_.committer) parts_.committer->write_without_loop();
     if (parts_.readers) parts_.readers->drop(*mailbox_);
+    if (parts_.small_readers) parts_.small_readers->drop(*mailbox_);
     if (parts_.large_writer) parts_.large_writer->drop(*mailbox_);
     mailbox_->close();
   }
@@ -132,20 +135,24 @@ class RocksDbEngine::Port final : public Engine {
   }
   void get(ByteView key, const Snapshot* snapshot, GetCallback done) override {
     read<std::optional<Bytes>>(
-        std::move(done), snapshot,
+        *parts_.readers, std::move(done), snapshot,
         [key = Bytes(key)](BlockingReader& reader) { return reader.get(key); });
   }
   void scan(ByteView first, ByteView last, std::size_t entries_max, std::size_t bytes_max,
             const Snapshot* snapshot, ScanCallback done) override {
     ++counters_.scans;
     read<ScanPage>(
-        std::move(done), snapshot,
+        *parts_.readers, std::move(done), snapshot,
         [first = Bytes(first), last = Bytes(last), entries_max, bytes_max](BlockingReader& reader) {
           return reader.scan(first, last, entries_max, bytes_max);
         });
   }
   void run(ReadJob job, JobCallback done) override {
-    read<Bytes>(std::move(done), nullptr, std::move(job));
+    read<Bytes>(*parts_.readers, std::move(done), nullptr, std::move(job));
+  }
+  bool is_device_bound() const override { return parts_.device.is_device_bound(); }
+  void run_small(ReadJob job, JobCallback done) override {
+    read<Bytes>(*parts_.small_readers, std::move(done), nullptr, std::move(job));
   }
   std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override {
     if (parts_.health->fatal()) return std::vector<Peeked>(keys.size());
@@ -164,8 +171,8 @@ class RocksDbEngine::Port final : public Engine {
 
  private:
   template <typename R>
-  void read(std::move_only_function<void(Result<R>)> done, const Snapshot* snapshot,
-            std::move_only_function<Result<R>(BlockingReader&)> look);
+  void read(ReaderPool& pool, std::move_only_function<void(Result<R>)> done,
+            const Snapshot* snapshot, std::move_only_function<Result<R>(BlockingReader&)> look);
 
   Parts& parts_;
   const std::shared_ptr<Mailbox> mailbox_;
@@ -173,33 +180,32 @@ class RocksDbEngine::Port final : public Engine {
 };
 
 template <typename R>
-void RocksDbEngine::Port::read(std::move_only_function<void(Result<R>)> done,
+void RocksDbEngine::Port::read(ReaderPool& pool, std::move_only_function<void(Result<R>)> done,
                                const Snapshot* snapshot,
                                std::move_only_function<Result<R>(BlockingReader&)> look) {
   Result<R> refusal = fail(ErrorCode::overloaded, "too many reads are queued");
   const auto fatal = parts_.health->fatal();
   const bool sync_failed = fatal && fatal->code == ErrorCode::sync_failed;
-  if (!sync_failed && !parts_.readers->full()) {
-    return parts_.readers->submit(
-        mailbox_, [this, from = parts_.source(), handle = handle_of(snapshot),
-                   done = std::move(done), look = std::move(look)]() mutable {
-          Result<R> result = fail(ErrorCode::storage_io);
-          Reader reader(from, std::move(handle));
-          try {
-            result = look(reader);
-            // Whatever a job has made of that: it says nothing about what is stored.
-            if (!reader.readable()) result = std::unexpected(reader.readable().error());
-          } catch (const std::exception& exception) {
-            result = fail(ErrorCode::storage_io, std::string("read: ") + exception.what());
-          }
-          const std::size_t bytes = size_of(result);
-          return ReaderPool::Finished{[this, gets = reader.gets(), done = std::move(done),
-                                       result = std::move(result)]() mutable {
-                                        counters_.gets += gets;
-                                        done(std::move(result));
-                                      },
-                                      bytes};
-        });
+  if (!sync_failed && !pool.full()) {
+    return pool.submit(mailbox_, [this, from = parts_.source(), handle = handle_of(snapshot),
+                                  done = std::move(done), look = std::move(look)]() mutable {
+      Result<R> result = fail(ErrorCode::storage_io);
+      Reader reader(from, std::move(handle));
+      try {
+        result = look(reader);
+        // Whatever a job has made of that: it says nothing about what is stored.
+        if (!reader.readable()) result = std::unexpected(reader.readable().error());
+      } catch (const std::exception& exception) {
+        result = fail(ErrorCode::storage_io, std::string("read: ") + exception.what());
+      }
+      const std::size_t bytes = size_of(result);
+      return ReaderPool::Finished{[this, gets = reader.gets(), done = std::move(done),
+                                   result = std::move(result)]() mutable {
+                                    counters_.gets += gets;
+                                    done(std::move(result));
+                                  },
+                                  bytes};
+    });
   }
   if (sync_failed) refusal = std::unexpected(*fatal);
   mailbox_->deliver(Task([done = std::move(done), refusal = std::move(refusal)]() mutable {
@@ -269,8 +275,13 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
         *parts->database, options.scrub, [mailbox, report = options.on_bad_file](const Error& bad) {
           if (report) mailbox->deliver(Task([report, bad] { report(bad); }));
         });
-    parts->readers = std::make_unique<ReaderPool>(options.reader_threads, options.reads_queued_max,
-                                                  options.read_results_bytes_max);
+    const std::size_t small_results_bytes = options.read_results_bytes_max / 8;
+    parts->readers =
+        std::make_unique<ReaderPool>(options.reader_threads, options.reads_queued_max,
+                                     options.read_results_bytes_max - small_results_bytes);
+    parts->small_readers =
+        std::make_unique<ReaderPool>(options.small_reader_threads, options.reads_queued_max,
+                                     std::max<std::size_t>(small_results_bytes, 1));
     const auto check_room =
         room_check(*parts->environment->GetFileSystem(), path, options.free_bytes_min);
     parts->committer = std::make_unique<Committer>(
@@ -322,6 +333,7 @@ void RocksDbEngine::end_committers_callers() {
   parts_->large_writer.reset();
   parts_->cleaner.reset();
   parts_->readers.reset();  // who may wait for the committer
+  parts_->small_readers.reset();
 }
 
 std::unique_ptr<Engine> RocksDbEngine::port(transport::Executor& executor) {
@@ -350,6 +362,12 @@ void RocksDbEngine::run(ReadJob job, JobCallback done) {
   port_->run(std::move(job), std::move(done));
 }
 
+bool RocksDbEngine::is_device_bound() const { return port_->is_device_bound(); }
+
+void RocksDbEngine::run_small(ReadJob job, JobCallback done) {
+  port_->run_small(std::move(job), std::move(done));
+}
+
 std::vector<Peeked> RocksDbEngine::peek(std::span<const Bytes> keys, std::size_t value_bytes_max) {
   return port_->peek(keys, value_bytes_max);
 }
@@ -369,7 +387,7 @@ EngineCounters RocksDbEngine::counters() const {
           .gets = reads.gets,
           .scans = reads.scans,
           .queued_commit_bytes = commits.queued_bytes,
-          .queued_reads = parts_->readers->queued(),
+          .queued_reads = parts_->readers->queued() + parts_->small_readers->queued(),
           .memtable_bytes = parts_->property(Properties::kCurSizeAllMemTables),
           .block_cache_bytes = parts_->property(Properties::kBlockCacheUsage),
           .table_bytes = parts_->property(Properties::kLiveSstFilesSize) + parts_->values->bytes() +

@@ -58,7 +58,9 @@ struct RocksDbOptions {
   Duration space_check_interval = std::chrono::minutes(1);
   /// How often it looks whether values that stay in the journal are still in use.
   Duration value_check_interval = std::chrono::milliseconds(500);
-  int reader_threads = 2;
+  std::size_t reader_threads = 2;
+  /// Those of run_small(): so many reads may wait for the device at once. Made when needed.
+  std::size_t small_reader_threads = 32;
   int background_jobs_max = 2;
   int open_files_max = 512;
   /// Beside those, so many files of the journal may stay open from one read of a value to the next,
@@ -109,6 +111,8 @@ class RocksDbEngine final : public Engine {
   void scan(ByteView first, ByteView last, std::size_t entries_max, std::size_t bytes_max,
             const Snapshot* snapshot, ScanCallback done) override;
   void run(ReadJob job, JobCallback done) override;
+  bool is_device_bound() const override;
+  void run_small(ReadJob job, JobCallback done) override;
   std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override;
   std::unique_ptr<Snapshot> snapshot() override;
   std::string_view name() const override { return "rocksdb"; }

@@ -7,7 +7,7 @@ grey_test(storage_rocksdb_test
   SOURCES rocksdb_engine_test.cc rocksdb_faults_test.cc rocksdb_power_test.cc rocksdb_damage_test.cc
           value_files_test.cc kept_values_test.cc journal_test.cc memtable_test.cc
           rocksdb_loop_test.cc rocksdb_stall_test.cc giving_way_test.cc tuning_test.cc
-          rocksdb_checkpoint_test.cc
+          rocksdb_checkpoint_test.cc slow_device_test.cc
   DEPS storage_rocksdb storage_testing transport_select THREADS)
 
 # The crash test kills a process of its own many times.

@@ -118,6 +118,11 @@ class StallingFileSystem final : public rocksdb::FileSystemWrapper {
       stall_("read", path_);
       return target()->Read(offset, size, options, result, room, context);
     }
+    IOStatus MultiRead(rocksdb::FSReadRequest* requests, std::size_t count,
+                       const IOOptions& options, Context* context) override {
+      stall_("read", path_);
+      return target()->MultiRead(requests, count, options, context);
+    }
 
    private:
     const std::string path_;
