@@ -110,6 +110,12 @@ void IndexScan::fetch_from(std::size_t name, const Replica& replica) const {
   replica.fetch(std::span(keys).first(count));
 }
 
+void IndexScan::add_unknown_records(std::vector<Bytes>& keys) const {
+  for (const Name& name : names_) {
+    if (!name.is_known) keys.push_back(record_storage_key(name.key));
+  }
+}
+
 Status IndexScan::read_records(storage::BlockingReader& reader) {
   used_ = {};
   std::vector<Bytes> keys;

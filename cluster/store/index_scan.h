@@ -29,6 +29,8 @@ class IndexScan {
   Status read(storage::BlockingReader& reader);
   /// Between the two, on the replica's thread: takes the records that it can give at once.
   void recall(Replica& replica);
+  /// Adds the engine's keys of the records that the next read() may look for.
+  void add_unknown_records(std::vector<Bytes>& keys) const;
 
   bool is_complete() const noexcept { return has_names_ && unknown_ == 0; }
   /// How much a read() has been, in names; a KiB of records counts as one.

@@ -6,6 +6,7 @@
 
 #include "cluster/listing/scan_messages.h"
 #include "cluster/store/index_scan.h"
+#include "cluster/store/record_prefetch.h"
 
 namespace grey::cluster {
 
@@ -22,6 +23,14 @@ struct NameScanner::Job {
       effort += scan->effort();
       if (effort >= effort_max) return;
     }
+  }
+
+  std::vector<Bytes> unknown_records() const {
+    std::vector<Bytes> keys;
+    for (const auto& scan : scans) {
+      if (keys.size() < effort_max) scan->add_unknown_records(keys);
+    }
+    return keys;
   }
 
   std::shared_ptr<const Ring> ring;  // of the scans
@@ -50,6 +59,15 @@ void NameScanner::start() {
   for (std::size_t i = 0; i < std::min(waiting_.size(), Job::scans_max); ++i) {
     job->scans.push_back(waiting_[i].scan);
   }
+  std::vector<Bytes> records;
+  if (engine_.is_device_bound()) records = job->unknown_records();
+  if (records.empty()) return run(job);
+  prefetch_records(engine_, std::move(records), [this, alive = std::weak_ptr(alive_), job] {
+    if (!alive.expired()) run(job);
+  });
+}
+
+void NameScanner::run(const std::shared_ptr<Job>& job) {
   engine_.run(
       [job](storage::BlockingReader& reader) -> Result<Bytes> {
         job->run(reader);

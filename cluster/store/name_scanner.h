@@ -1,7 +1,7 @@
 // Serves SCANs: which names this node's replica has records for. Pages are read off the loop's
 // thread by one job at a time, so that listings never keep more than one of the engine's readers
-// busy; small ones that have waited share a job. No page leaves before everything it speaks of is
-// on stable storage (register.md, rule 2).
+// busy, but for those that prefetch from a slow device; small ones that have waited share a job. No
+// page leaves before everything it speaks of is on stable storage (register.md, rule 2).
 //
 // Thread-safety: loop's thread only.
 #pragma once
@@ -53,6 +53,7 @@ class NameScanner {
     Done done;
   };
   void start();
+  void run(const std::shared_ptr<Job>& job);
   void on_job_done(const Job& job, const Result<Bytes>& ended);
   void answer(const Result<NamePage>& page, Done done);
 

@@ -2,6 +2,7 @@
 
 #include "cluster/listing/scan_messages.h"
 #include "cluster/ring/token.h"
+#include "cluster/store/record_prefetch.h"
 #include "cluster/store/testing/replica_fixture.h"
 
 namespace grey::cluster {
@@ -60,6 +61,34 @@ TEST_F(NameScannerTest, ARangeThatIsLostMeanwhileLeavesNoPage) {
   replica_->forget(range, [] {});
   run();
   EXPECT_EQ(pages_.at(0).error().code, ErrorCode::replica_recovering);
+}
+
+TEST_F(NameScannerTest, RecordsOnASlowDeviceAreFetchedSideBySideFirst) {
+  constexpr std::size_t keys = 40;
+  for (std::size_t i = 0; i < keys; ++i) write("k" + std::to_string(10 + i), 1, "v");
+  run();
+  scanner_.reset();
+  reboot();
+  run();
+  scanner_.emplace(ring_, 1, *replica_, *engine_);
+  const auto work_of_a_page = [&] {
+    const std::uint64_t jobs = disk_.counters().reads, gets = engine_->counters().gets;
+    scan("k");
+    run();
+    return std::pair(disk_.counters().reads - jobs, engine_->counters().gets - gets);
+  };
+  const auto [jobs, gets] = work_of_a_page();
+  disk_.options().is_device_bound = true;
+  EXPECT_EQ(work_of_a_page(), std::pair(jobs + prefetch_jobs_max, gets + keys));
+  EXPECT_EQ(pages_.at(0).value().entries.size(), keys);
+  EXPECT_EQ(pages_.at(1).value().entries, pages_[0]->entries);
+
+  scan("k");
+  const std::uint64_t began = disk_.counters().reads;
+  while (disk_.counters().reads < began + 2) ASSERT_TRUE(executor_.run_one());
+  scanner_.reset();
+  run();
+  EXPECT_EQ(pages_.size(), 2u) << "the scanner has ended while it prefetched";
 }
 
 TEST_F(NameScannerTest, ScansThatShareJobsGetTheirOwnPagesAndOneTooManyIsRefused) {

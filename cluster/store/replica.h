@@ -250,6 +250,8 @@ class Replica {
   void load_with_others(const KeyName& key, StoredKey::Part part);
   void load_wanted();
   void load_by_job(std::vector<StoredKey> wanted);
+  using RunJob = decltype(&storage::Engine::run);
+  void load_if_small(std::vector<StoredKey> wanted, RunJob run);
   void take_all_read(std::span<StoredKey> keys, ByteView read);
   void load_alone(const KeyName& key, StoredKey::Part part);
   void take_loaded(StoredKey& stored);

@@ -1,7 +1,8 @@
 // Keys and values that are not in memory: from the engine to the requests that wait for them. Those
 // that a turn of the loop asks for share a job, since a job, and the way into the engine's files,
 // cost more than a small record. What is large or out of the ordinary gets one of its own
-// afterwards. A few need none where the engine has them in its own memory (ADR 0036).
+// afterwards. A few need none where the engine has them in its own memory (ADR 0036). And
+// while reads wait for the device none shares a job, so that they wait side by side (ADR 0056).
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -43,11 +44,12 @@ Replica::LeftOut Replica::left_out(std::size_t value_bytes) noexcept {
 
 void Replica::load_value(Entry& entry) {
   ++entry.calls_open;
-  if (entry.value_left_out == LeftOut::large ||
-      (entry.value_left_out == LeftOut::medium && loading_ <= loaded_singly_max)) {
-    return load_alone(entry.key, StoredKey::Part::value);
+  constexpr auto part = StoredKey::Part::value;
+  if (entry.value_left_out == LeftOut::large) return load_alone(entry.key, part);
+  if (entry.value_left_out == LeftOut::medium && loading_ <= loaded_singly_max) {
+    return load_by_job({{entry.key, part}});
   }
-  load_with_others(entry.key, StoredKey::Part::value);
+  load_with_others(entry.key, part);
 }
 
 void Replica::load_with_others(const KeyName& key, StoredKey::Part part) {
@@ -74,9 +76,18 @@ void Replica::load_wanted() {
 }
 
 void Replica::load_by_job(std::vector<StoredKey> wanted) {
-  if (wanted.size() == 1) return load_alone(wanted.front().name, wanted.front().part);
+  if (engine_.is_device_bound()) {
+    for (const StoredKey& key : wanted) load_if_small({key}, &storage::Engine::run_small);
+  } else if (wanted.size() == 1) {
+    load_alone(wanted.front().name, wanted.front().part);
+  } else {
+    load_if_small(std::move(wanted), &storage::Engine::run);
+  }
+}
+
+void Replica::load_if_small(std::vector<StoredKey> wanted, RunJob run) {
   auto keys = std::make_shared<std::vector<StoredKey>>(std::move(wanted));
-  engine_.run(
+  (engine_.*run)(
       [keys, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
         return StoredKey::read_small(reader, *keys, large_bytes);
       },

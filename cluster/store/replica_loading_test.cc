@@ -4,10 +4,29 @@
 namespace grey::cluster::testing {
 namespace {
 
-// With an engine that has nothing in its own memory, and with one that has all.
-class ReplicaLoading : public ReplicaTest, public ::testing::WithParamInterface<bool> {
+struct EngineState {
+  const char* name;
+  bool is_cached = false;  // it has all keys in its own memory; else none
+  bool is_device_bound = false;
+  friend std::ostream& operator<<(std::ostream& out, const EngineState& state) {
+    return out << state.name;
+  }
+};
+
+class ReplicaLoading : public ReplicaTest, public ::testing::WithParamInterface<EngineState> {
  protected:
-  ReplicaLoading() { disk_.options().cached_chance = GetParam() ? 1 : 0; }
+  ReplicaLoading() {
+    disk_.options().cached_chance = GetParam().is_cached ? 1 : 0;
+    disk_.options().is_device_bound = GetParam().is_device_bound;
+  }
+  /// The jobs for `keys` that are small and come together.
+  static std::uint64_t jobs_for_several(std::uint64_t keys) {
+    return GetParam().is_device_bound ? keys : 1;
+  }
+  /// The same where they are so few that the loop looks for them first.
+  static std::uint64_t jobs_for_few(std::uint64_t keys) {
+    return GetParam().is_cached ? 0 : jobs_for_several(keys);
+  }
   void store(ByteView key, Bytes value) {
     storage::WriteBatch batch;
     batch.put(key, std::move(value));
@@ -96,17 +115,17 @@ TEST_P(ReplicaLoading, AFewKeysNeedNoJobIfTheEngineHasThemInMemory) {
     for (const Question& question : asked) EXPECT_EQ(answer(question).error, ErrorCode::ok);
     return disk_.counters().reads - before;
   };
-  EXPECT_EQ(jobs_for(1), GetParam() ? 0u : 1u);
-  EXPECT_EQ(jobs_for(4), GetParam() ? 0u : 1u);
-  EXPECT_EQ(jobs_for(5), 1u);
+  EXPECT_EQ(jobs_for(1), jobs_for_few(1));
+  EXPECT_EQ(jobs_for(4), jobs_for_few(4));
+  EXPECT_EQ(jobs_for(5), jobs_for_several(5));
 }
 
 TEST_P(ReplicaLoading, AFewValuesNeedNoJobEither) {
   leave_out(25, 1000);
   const std::uint64_t misses = replica_->counters().cache_misses;
-  EXPECT_EQ(jobs_to_read(0, 1, 1000), GetParam() ? 0u : 1u);
-  EXPECT_EQ(jobs_to_read(1, 4, 1000), GetParam() ? 0u : 1u);
-  EXPECT_EQ(jobs_to_read(5, 20, 1000), GetParam() ? 1u : 2u);
+  EXPECT_EQ(jobs_to_read(0, 1, 1000), jobs_for_few(1));
+  EXPECT_EQ(jobs_to_read(1, 4, 1000), jobs_for_few(4));
+  EXPECT_EQ(jobs_to_read(5, 20, 1000), jobs_for_several(16) + jobs_for_few(4));
   EXPECT_EQ(replica_->counters().cache_misses, misses) << "no state was read";
 }
 
@@ -114,10 +133,10 @@ TEST_P(ReplicaLoading, ValuesOfSomeSizeShareAJob) {
   constexpr std::size_t bytes = StoredKey::shared_job_value_bytes_max;
   leave_out(12, bytes);
   EXPECT_EQ(jobs_to_read(0, 1, bytes), 1u) << "it is not for the loop";
-  EXPECT_EQ(jobs_to_read(1, 11, bytes), 4u + 1) << "the first few wait for nobody";
+  EXPECT_EQ(jobs_to_read(1, 11, bytes), 4 + jobs_for_several(7)) << "the first few wait for nobody";
   reboot();
   run();
-  EXPECT_EQ(jobs_to_read(0, 8, bytes), 1u) << "with their states";
+  EXPECT_EQ(jobs_to_read(0, 8, bytes), jobs_for_several(8)) << "with their states";
 }
 
 TEST_P(ReplicaLoading, LargerValuesHaveAJobEach) {
@@ -206,8 +225,11 @@ TEST_P(ReplicaLoading, WhoIsAnsweredFirstMayEndTheReplica) {
   EXPECT_FALSE(second->reply.has_value());
 }
 
-INSTANTIATE_TEST_SUITE_P(Engines, ReplicaLoading, ::testing::Bool(),
-                         [](const auto& cached) { return cached.param ? "cached" : "cold"; });
+INSTANTIATE_TEST_SUITE_P(Engines, ReplicaLoading,
+                         ::testing::Values(EngineState{"cold"}, EngineState{"cached", true},
+                                           EngineState{"slow", false, true},
+                                           EngineState{"cached_and_slow", true, true}),
+                         ::testing::PrintToStringParamName());
 
 }  // namespace
 }  // namespace grey::cluster::testing

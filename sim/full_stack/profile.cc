@@ -18,6 +18,7 @@ void quiet_parts(FullProfile& p, Random& random) {
   p.disk.read_latency_max = microseconds(200);
   p.disk.early_visibility_chance = 0.2;
   p.disk.cached_chance = 0.5;
+  p.disk.is_device_bound = p.disk.sync_latency_max > milliseconds(7);  // the slowest of them
   p.values.medium_percent = random.chance(0.5) ? 5 : 0;
   p.values.large_percent = random.chance(0.15) ? 2 : 0;
 }
