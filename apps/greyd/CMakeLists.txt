@@ -1,5 +1,5 @@
 grey_program(greyd SOURCES main.cc daemon.cc process.cc admin.cc service_notify.cc node_secrets.cc peer_check.cc
-  descriptors.cc heap_trimmer.cc loss_request.cc
+  descriptors.cc engine_options.cc heap_trimmer.cc loss_request.cc
   DEPS base protocol rpc secrets transport transport_select storage storage_rocksdb storage_data_directory cluster_ring
        cluster_config cluster_node cluster_register cluster_store logging admin node_disk
   LIBS CLI11::CLI11 spdlog::spdlog node_allocator)

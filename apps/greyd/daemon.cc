@@ -8,7 +8,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
-#include <limits>
 #include <memory>
 #include <thread>
 #include <utility>
@@ -16,17 +15,15 @@
 
 #include "apps/greyd/admin.h"
 #include "apps/greyd/descriptors.h"
+#include "apps/greyd/engine_options.h"
 #include "apps/greyd/heap_trimmer.h"
 #include "apps/greyd/loss_request.h"
 #include "apps/greyd/process.h"
 #include "apps/logging/node_log.h"
 #include "apps/node_disk/database.h"
-#include "base/check.h"
 #include "base/clock.h"
 #include "base/random.h"
-#include "cluster/config/memory_plan.h"
 #include "cluster/node/sharded_node.h"
-#include "cluster/register/record_codec.h"
 #include "storage/data_directory/data_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "transport/select/loop_group.h"
@@ -40,23 +37,6 @@ constexpr const char* server_version = "0.1.0";
 storage::DirectoryOwner owner_of(const cluster::NodeConfig& config) {
   return {config.topology.cluster_id, config.node, "rocksdb",
           cluster::topology_hash(config.topology)};
-}
-
-storage::RocksDbOptions engine_options(const cluster::NodeConfig& config) {
-  const auto plan = cluster::plan_memory(config);
-  GREY_CHECK(plan.has_value());  // the configuration was checked
-  storage::RocksDbOptions options;
-  options.block_cache_bytes = plan->block_cache_bytes;
-  options.memtable_bytes_max = plan->memtable_bytes;
-  // The replica bounds what is not durable yet (ReplicaOptions::uncommitted_bytes_max). A commit
-  // that the engine refused would be the node's end, so it must never come to that.
-  options.commit_queue_bytes_max = std::numeric_limits<std::size_t>::max();
-  options.read_results_bytes_max = plan->read_results_bytes;
-  options.hashed_after = cluster::record_key_prefix;
-  options.scrub.interval = config.scrub_interval;
-  options.scrub.first_after =
-      std::min<Duration>(options.scrub.first_after, config.scrub_interval / 4);
-  return options;
 }
 
 logging::NodeLogOptions log_options(const cluster::NodeConfig& config) {

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "apps/admin/server.h"
+#include "apps/greyd/engine_options.h"
 #include "base/descriptor_limit.h"
 #include "rpc/server.h"
-#include "storage/rocksdb/rocksdb_engine.h"
 #include "transport/select/loop_group.h"
 
 namespace grey::greyd {
@@ -18,7 +18,10 @@ namespace {
 std::uint64_t descriptors_beside_clients(const cluster::NodeConfig& config) {
   constexpr std::uint64_t other_files = 96;    // journal, values, merges' output, directories
   constexpr std::uint64_t own_of_a_loop = 32;  // with those that it is accepting or closing
-  const auto tables = static_cast<std::uint64_t>(storage::RocksDbOptions().open_files_max);
+  const storage::RocksDbOptions engine = engine_options(config);
+  // Each reader may have opened one beyond those that stay open.
+  const std::uint64_t tables = static_cast<std::uint64_t>(engine.open_files_max) +
+                               engine.reader_threads + engine.small_reader_threads;
   const std::uint64_t links = 2 * protocol::lane_count * (config.topology.nodes.size() - 1);
   const std::uint64_t strangers = rpc::ServerOptions().handshakes_max + rpc::refusals_at_once;
   const std::uint64_t unsteered = config.cores > 1 ? transport::LoopGroup::unsteered_max() : 0;
