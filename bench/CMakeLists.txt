@@ -41,5 +41,7 @@ grey_program(prefetch_bench SOURCES prefetch.cc DEPS base
 grey_program(hash_bench SOURCES hash.cc DEPS base)
 grey_program(copy_bench SOURCES copy.cc DEPS base
   LIBS benchmark::benchmark benchmark::benchmark_main)
+# For LD_PRELOAD, by gets_from_the_device.py.
+add_library(slow_device MODULE slow_device.cc)
 add_subdirectory(compare)
 add_subdirectory(instructions)

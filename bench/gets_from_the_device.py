@@ -1,13 +1,17 @@
 #!/usr/bin/env python3
-"""Gets of values that no cache has, not the kernel's either: as with far more data than memory.
+"""Gets and listings of values that no cache has, not the kernel's either: as with far more data than memory.
 
     bench/gets_from_the_device.py build/release/apps/greyctl/greyctl [THE GREYCTL OF ANOTHER BUILD]
 
 The kernel is told to forget the nodes' files, again and again while a client reads. So TMPDIR has
 to be on the device that is to be measured; a row takes up to 2 GB there. Builds take turns, each
-time with a new cluster (`greyctl dev`). Prints a table in Markdown."""
+time with a new cluster (`greyctl dev`). Prints a table in Markdown.
+
+In the rows that are `slow` each read of the device takes a millisecond at least, as in a cloud
+(slow_device.cc; the last of the builds has to have it)."""
 import collections
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -22,9 +26,11 @@ from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare  #
 
 # `restarted`: nodes know nothing of the keys, and two replicas read each. Else they still have the
 # keys' states, and one replica reads the value.
-Load = collections.namedtuple("Load", "keys value_bytes restarted outstanding")
-LOADS = [Load(30_000, 16_000, restarted, outstanding)
-         for restarted in (False, True) for outstanding in (1, 8, 64)]
+Load = collections.namedtuple("Load", "slow workload keys value_bytes restarted outstanding")
+KINDS = [("get", 30_000, 16_000, False), ("get", 30_000, 16_000, True),
+         ("get", 150_000, 1000, True), ("ycsb-e", 150_000, 1000, True)]  # the last one lists
+LOADS = [Load(slow, *kind, outstanding)
+         for slow in (False, True) for kind in KINDS for outstanding in (1, 8, 64)]
 FORGET_INTERVAL_S = 0.1
 
 
@@ -35,16 +41,18 @@ def forget_files(directory):
                 os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
-def measure(greyctl, load):
-    """Gets a second that succeeded, and the errors of the others."""
-    with tempfile.TemporaryDirectory() as directory, cluster(greyctl, directory, []) as reach:
+def measure(slow_device, greyctl, load):
+    """Operations a second that succeeded, and the errors of the others."""
+    within = ["env", f"LD_PRELOAD={slow_device}"] if load.slow else []
+    with (tempfile.TemporaryDirectory() as directory,
+          cluster(greyctl, directory, [], within) as reach):
         def run(*arguments):
             ran = subprocess.run([greyctl, *reach, *map(str, arguments)], capture_output=True,
                                  text=True, timeout=2 * PATIENCE_S, check=False)
             if ran.returncode != 0:
                 sys.exit(f"gets_from_the_device: greyctl {arguments[0]}: {ran.stderr}")
 
-        gets = ["bench", "--workload", "get", "--keys", str(load.keys),
+        gets = ["bench", "--workload", load.workload, "--keys", str(load.keys),
                 "--value-bytes", str(load.value_bytes), "--warm-up", "0"]
         run(*gets, "--duration", "10ms")
         for node in (1, 2, 3) if load.restarted else ():
@@ -66,11 +74,17 @@ def measure(greyctl, load):
 
 def main():
     builds, round_count, loads = command_line(__doc__, LOADS)
-    print("| value, KB | keys' states | under way |" + " a second | failed |" * len(builds))
-    print("|---:|---|---:|" + "---:|---:|" * len(builds))
+    slow_device = pathlib.Path(builds[-1]).resolve().parents[2] / "bench/libslow_device.so"
+    if not slow_device.exists() and any(load.slow for load in loads):
+        sys.exit(f"gets_from_the_device: there is no {slow_device}; its target is slow_device")
+    print("| device | load | value, KB | keys' states | under way |" +
+          " a second | failed |" * len(builds))
+    print("|---|---|---:|---|---:|" + "---:|---:|" * len(builds))
     for load in loads:
-        print(f"| {load.value_bytes / 1000:g} | {'not ' * load.restarted}in memory | "
-              f"{load.outstanding} |", compare(measure, builds, round_count, load), "|", flush=True)
+        cells = compare(functools.partial(measure, slow_device), builds, round_count, load)
+        print(f"| {'1 ms' if load.slow else 'as it is'} | {load.workload} | "
+              f"{load.value_bytes / 1000:g} | {'not ' * load.restarted}in memory | "
+              f"{load.outstanding} | {cells} |", flush=True)
 
 
 if __name__ == "__main__":
