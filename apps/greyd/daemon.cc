@@ -3,7 +3,6 @@
 #include <signal.h>
 #include <spdlog/spdlog.h>
 
-#include <algorithm>
 #include <atomic>
 #include <cstdio>
 #include <cstdlib>
@@ -259,8 +258,7 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
 
   Process process(*loops, log);
   storage::RocksDbOptions options = engine_options(config);
-  options.open_journal_files_max =
-      std::min(options.open_journal_files_max, around.spare_descriptors);
+  spend_descriptors(around.spare_descriptors, options);
   options.on_background_error = [&](const Error& error) { process.fail_with(error); };
   options.on_bad_file = [&](const Error& error) {
     if (error.code == ErrorCode::storage_corrupt) return process.fail_with(error);

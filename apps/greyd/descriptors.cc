@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -19,9 +20,10 @@ std::uint64_t descriptors_beside_clients(const cluster::NodeConfig& config) {
   constexpr std::uint64_t other_files = 96;    // journal, values, merges' output, directories
   constexpr std::uint64_t own_of_a_loop = 32;  // with those that it is accepting or closing
   const storage::RocksDbOptions engine = engine_options(config);
-  // Each reader may have opened one beyond those that stay open.
-  const std::uint64_t tables = static_cast<std::uint64_t>(engine.open_files_max) +
-                               engine.reader_threads + engine.small_reader_threads;
+  // Each reader may have opened one beyond those that stay open. There are as many small ones at
+  // least.
+  const std::uint64_t tables =
+      static_cast<std::uint64_t>(engine.open_files_max) + 2 * engine.reader_threads;
   const std::uint64_t links = 2 * protocol::lane_count * (config.topology.nodes.size() - 1);
   const std::uint64_t strangers = rpc::ServerOptions().handshakes_max + rpc::refusals_at_once;
   const std::uint64_t unsteered = config.cores > 1 ? transport::LoopGroup::unsteered_max() : 0;
@@ -43,6 +45,13 @@ Result<std::uint64_t> fit_descriptors(cluster::NodeConfig& config, spdlog::logge
   config.connections_max = static_cast<std::uint32_t>(limit - reserved);
   log.warn("limits.connections is lowered to {}, since {}", config.connections_max, advice);
   return 0;
+}
+
+void spend_descriptors(std::uint64_t spare, storage::RocksDbOptions& engine) {
+  const std::uint64_t more_readers =
+      std::min(engine.small_reader_threads - engine.reader_threads, spare);
+  engine.small_reader_threads = engine.reader_threads + more_readers;
+  engine.open_journal_files_max = std::min(engine.open_journal_files_max, spare - more_readers);
 }
 
 }  // namespace grey::greyd

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "cluster/config/node_config.h"
+#include "storage/rocksdb/rocksdb_engine.h"
 
 namespace grey::greyd {
 
@@ -15,5 +16,9 @@ namespace grey::greyd {
 /// warns. Fails with config_bad_value if there is room for no client at all. Returns how many are
 /// left over, for files that are only worth keeping open.
 Result<std::uint64_t> fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log);
+
+/// Lowers what the engine opens only to be faster, until it fits into the `spare` that are left.
+/// `engine` is as engine_options() has made it.
+void spend_descriptors(std::uint64_t spare, storage::RocksDbOptions& engine);
 
 }  // namespace grey::greyd
