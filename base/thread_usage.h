@@ -16,6 +16,9 @@ struct ThreadUsage {
 /// Takes about a microsecond.
 ThreadUsage thread_usage();
 
+/// Only `computed` of that, which includes the kernel's work for the thread.
+Duration thread_time_computed();
+
 /// How long it has been ready while others had the processors. Reads a file, which takes many times
 /// as long (Linux, Documentation/scheduler/sched-stats.rst).
 Duration thread_time_queued();

@@ -1,7 +1,5 @@
 #include "bench/open_loop.h"
 
-#include <time.h>
-
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <functional>
@@ -12,6 +10,7 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "base/seconds.h"
+#include "base/thread_usage.h"
 #include "cluster/ring/ring.h"
 #include "cluster/ring/token.h"
 #include "protocol/data_messages.h"
@@ -27,13 +26,6 @@ using std::chrono::seconds;
 constexpr Duration put_timeout = seconds(1);
 constexpr Duration tick = milliseconds(1);
 constexpr std::string_view tenant = "bench";
-
-// Of this thread, the kernel's work for it included.
-Duration processor_time() {
-  timespec used{};
-  GREY_CHECK(::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used) == 0);
-  return seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
-}
 
 cluster::Topology topology_of(const protocol::ClusterInfo& info) {
   cluster::Topology topology;
@@ -206,9 +198,9 @@ void Generator::arrive() {
 // that answers are still read in time.
 void Generator::burn() {
   const Duration owed(static_cast<std::int64_t>(put_cost_ns_ * static_cast<double>(scheduled_)));
-  const Duration begun = processor_time();
+  const Duration begun = thread_time_computed();
   const Duration until = std::min(processor_begun_ + owed, begun + tick);
-  while (processor_time() < until) {
+  while (thread_time_computed() < until) {
   }
 }
 
@@ -241,12 +233,12 @@ Tally Generator::run(double per_second, int schedule_factor, Duration length) {
   factor_ = schedule_factor;
   interval_ns_ = 1e9 / (per_second * schedule_factor);
   scheduled_ = 0;
-  processor_begun_ = processor_time();
+  processor_begun_ = thread_time_computed();
   begun_ = transport_->now();
   end_ = begun_ + length;
   arrive();
   run_until([this] { return transport_->now() >= end_; }, length + seconds(1));
-  tally_.processor = processor_time() - processor_begun_;
+  tally_.processor = thread_time_computed() - processor_begun_;
   if (factor_ == 1 && scheduled_ > 0) {
     put_cost_ns_ = static_cast<double>(tally_.processor.count()) / static_cast<double>(scheduled_);
   }
