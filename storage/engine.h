@@ -67,6 +67,8 @@ struct EngineCounters {
   std::uint64_t scans = 0;
   std::uint64_t queued_commit_bytes = 0;  // taken, not written yet
   std::uint64_t queued_reads = 0;
+  std::uint64_t reader_threads = 0;
+  bool is_device_bound = false;  // as Engine::is_device_bound()
   std::uint64_t memtable_bytes = 0;
   std::uint64_t block_cache_bytes = 0;
   std::uint64_t table_bytes = 0;  // on the device
@@ -104,6 +106,8 @@ class BlockingReader {
   /// Leaves unknown what would hold up the others: values of more than `value_bytes_max`, what has
   /// to be waited for, and whatever cannot be read.
   virtual std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) = 0;
+  /// As Engine::is_device_bound(), which may have changed while the job waited.
+  virtual bool is_device_bound() const { return false; }
 };
 /// Many reads that make one result. Runs on another thread than the executor's: it touches nothing
 /// but the reader, what it owns, and what never changes.

@@ -258,7 +258,7 @@ Status live(const Surroundings& around, Suspicion& suspicion) {
 
   Process process(*loops, log);
   storage::RocksDbOptions options = engine_options(config);
-  spend_descriptors(around.spare_descriptors, options);
+  spend_descriptors(around.spare_descriptors, options, logger);
   options.on_background_error = [&](const Error& error) { process.fail_with(error); };
   options.on_bad_file = [&](const Error& error) {
     if (error.code == ErrorCode::storage_corrupt) return process.fail_with(error);

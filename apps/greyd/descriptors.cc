@@ -47,11 +47,19 @@ Result<std::uint64_t> fit_descriptors(cluster::NodeConfig& config, spdlog::logge
   return 0;
 }
 
-void spend_descriptors(std::uint64_t spare, storage::RocksDbOptions& engine) {
+void spend_descriptors(std::uint64_t spare, storage::RocksDbOptions& engine, spdlog::logger& log) {
+  const std::uint64_t wanted =
+      engine.small_reader_threads - engine.reader_threads + engine.open_journal_files_max;
+  if (wanted <= spare) return;
   const std::uint64_t more_readers =
       std::min(engine.small_reader_threads - engine.reader_threads, spare);
   engine.small_reader_threads = engine.reader_threads + more_readers;
   engine.open_journal_files_max = std::min(engine.open_journal_files_max, spare - more_readers);
+  log.info(
+      "reads from the device have {} threads for small values and keep {} files of the journal "
+      "open; "
+      "they would be faster with {} more open files than the clients need (ulimit -n, LimitNOFILE)",
+      engine.small_reader_threads, engine.open_journal_files_max, wanted);
 }
 
 }  // namespace grey::greyd

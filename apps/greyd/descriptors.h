@@ -17,8 +17,8 @@ namespace grey::greyd {
 /// left over, for files that are only worth keeping open.
 Result<std::uint64_t> fit_descriptors(cluster::NodeConfig& config, spdlog::logger& log);
 
-/// Lowers what the engine opens only to be faster, until it fits into the `spare` that are left.
-/// `engine` is as engine_options() has made it.
-void spend_descriptors(std::uint64_t spare, storage::RocksDbOptions& engine);
+/// Lowers what the engine opens only to be faster, until it fits into the `spare` that are left,
+/// and says so. `engine` is as engine_options() has made it.
+void spend_descriptors(std::uint64_t spare, storage::RocksDbOptions& engine, spdlog::logger& log);
 
 }  // namespace grey::greyd

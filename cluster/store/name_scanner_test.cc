@@ -80,6 +80,7 @@ TEST_F(NameScannerTest, RecordsOnASlowDeviceAreFetchedSideBySideFirst) {
   const auto [jobs, gets] = work_of_a_page();
   disk_.options().is_device_bound = true;
   EXPECT_EQ(work_of_a_page(), std::pair(jobs + prefetch_jobs_max, gets + keys));
+  EXPECT_EQ(disk_.counters().small_jobs, prefetch_jobs_max);
   EXPECT_EQ(pages_.at(0).value().entries.size(), keys);
   EXPECT_EQ(pages_.at(1).value().entries, pages_[0]->entries);
 

@@ -86,17 +86,25 @@ void Replica::load_by_job(std::vector<StoredKey> wanted) {
 }
 
 void Replica::load_if_small(std::vector<StoredKey> wanted, RunJob run) {
-  auto keys = std::make_shared<std::vector<StoredKey>>(std::move(wanted));
+  struct Job {
+    std::vector<StoredKey> keys;
+    // A burst may have been queued before its first reads told of the device.
+    bool is_handed_back = false;
+  };
+  auto job = std::make_shared<Job>(std::move(wanted));
   (engine_.*run)(
-      [keys, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
-        return StoredKey::read_small(reader, *keys, large_bytes);
+      [job, large_bytes = options_.large_value_bytes](storage::BlockingReader& reader) {
+        job->is_handed_back = job->keys.size() > 1 && reader.is_device_bound();
+        return job->is_handed_back ? Bytes()
+                                   : StoredKey::read_small(reader, job->keys, large_bytes);
       },
-      [this, alive = std::weak_ptr(alive_), keys](const Result<Bytes>& read) {
+      [this, alive = std::weak_ptr(alive_), job](const Result<Bytes>& read) {
         if (alive.expired() || failed_) return;
-        for (const StoredKey& key : *keys) {
+        if (job->is_handed_back) return load_by_job(std::move(job->keys));
+        for (const StoredKey& key : job->keys) {
           if (!read || !key.read_bytes) load_alone(key.name, key.part);
         }
-        if (read) take_all_read(*keys, *read);
+        if (read) take_all_read(job->keys, *read);
       });
 }
 

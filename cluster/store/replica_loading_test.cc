@@ -142,7 +142,34 @@ TEST_P(ReplicaLoading, ValuesOfSomeSizeShareAJob) {
 TEST_P(ReplicaLoading, LargerValuesHaveAJobEach) {
   constexpr std::size_t bytes = StoredKey::shared_job_value_bytes_max + 1;
   leave_out(8, bytes);
+  const std::uint64_t small_jobs = disk_.counters().small_jobs;
   EXPECT_EQ(jobs_to_read(0, 8, bytes), 8u);
+  EXPECT_EQ(disk_.counters().small_jobs, small_jobs) << "many of them would not be bounded";
+}
+
+TEST_P(ReplicaLoading, OnlyOnASlowDeviceDoJobsGoToTheManyThreads) {
+  constexpr std::size_t keys = 8, bytes = StoredKey::shared_job_value_bytes_max;
+  leave_out(keys, bytes);
+  const std::uint64_t before = disk_.counters().small_jobs;
+  jobs_to_read(0, keys, bytes);
+  EXPECT_EQ(disk_.counters().small_jobs - before, GetParam().is_device_bound ? keys : 0);
+}
+
+TEST_P(ReplicaLoading, KeysThatWereQueuedTogetherPartOnceTheDeviceIsFoundSlow) {
+  constexpr std::size_t together = 16, keys = 10 * together, bytes = 1000;
+  leave_out(keys, bytes);
+  disk_.options().is_device_bound = false;
+  const std::uint64_t before = disk_.counters().small_jobs;
+  std::vector<Question> asked;
+  for (std::size_t i = 0; i < keys; ++i) asked.push_back(read(std::to_string(i)));
+  ASSERT_EQ(disk_.counters().small_jobs, before);
+  disk_.options().is_device_bound = true;
+  for (std::size_t i = 0; i < keys; ++i) {
+    EXPECT_EQ(answer(asked[i]).record.value.view(), value_of(i, bytes));
+  }
+  const std::uint64_t parted = disk_.counters().small_jobs - before;
+  EXPECT_GT(parted, 0u);  // this engine runs half of its jobs at once, and those have not waited
+  EXPECT_EQ(parted % together, 0u);
 }
 
 TEST_P(ReplicaLoading, ValuesAndStatesThatAreLoadedTogetherGetWhatIsTheirOwn) {

@@ -54,6 +54,7 @@ struct MemoryDiskCounters {
   std::uint64_t commits_refused_full = 0;
   std::uint64_t early_visible_commits = 0;
   std::uint64_t reads = 0;
+  std::uint64_t small_jobs = 0;  // of those, by run_small()
   std::uint64_t slow_reads = 0;
   std::uint64_t read_io_errors = 0;
   std::uint64_t job_read_io_errors = 0;  // inside of a job or a peek, beside those

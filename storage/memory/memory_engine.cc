@@ -208,6 +208,7 @@ class MemoryEngine::JobReader final : public BlockingReader {
  public:
   JobReader(MemoryDisk& disk, MemoryDisk::Sequence at, EngineCounters& counters)
       : disk_(disk), at_(at), counters_(counters) {}
+  bool is_device_bound() const override { return disk_.options_.is_device_bound; }
   Result<std::optional<Bytes>> get_beginning(ByteView key, std::size_t value_bytes_max) override {
     ++counters_.gets;
     if (fails()) return fail(ErrorCode::storage_io, "simulated EIO");
@@ -262,6 +263,11 @@ void MemoryEngine::run(ReadJob job, JobCallback done) {
         if (!result) return done(std::unexpected(std::move(result.error())));
         done(*std::move(result));
       });
+}
+
+void MemoryEngine::run_small(ReadJob job, JobCallback done) {
+  if (!life_->over()) ++disk_.counters_.small_jobs;
+  run(std::move(job), std::move(done));
 }
 
 std::vector<Peeked> MemoryEngine::peek(std::span<const Bytes> keys, std::size_t value_bytes_max) {

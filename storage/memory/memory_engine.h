@@ -29,6 +29,7 @@ class MemoryEngine final : public Engine {
             const Snapshot* snapshot, ScanCallback done) override;
   void run(ReadJob job, JobCallback done) override;
   bool is_device_bound() const override { return disk_.options_.is_device_bound; }
+  void run_small(ReadJob job, JobCallback done) override;
   std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override;
   std::unique_ptr<Snapshot> snapshot() override;
   std::string_view name() const override { return "memory"; }

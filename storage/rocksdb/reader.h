@@ -47,6 +47,7 @@ class Reader final : public BlockingReader {
   Result<ScanPage> scan_beginnings(ByteView first, ByteView last, std::size_t entries_max,
                                    std::size_t bytes_max, std::size_t value_bytes_max) override;
   std::vector<Peeked> peek(std::span<const Bytes> keys, std::size_t value_bytes_max) override;
+  bool is_device_bound() const override { return from_.device.is_device_bound(); }
   /// Fails if RocksDB has refused something that was to be read.
   const Status& readable() const noexcept { return readable_; }
   std::uint64_t gets() const noexcept { return gets_; }

@@ -1,5 +1,6 @@
 #include "storage/rocksdb/reader_pool.h"
 
+#include <string>
 #include <system_error>
 #include <utility>
 
@@ -37,11 +38,12 @@ class ReaderPool::Charge {
 };
 
 ReaderPool::ReaderPool(std::size_t threads_max, std::size_t reads_max, std::size_t result_bytes_max,
-                       Priority priority)
+                       Priority priority, Note note)
     : threads_max_(threads_max),
       reads_max_(reads_max),
       result_bytes_max_(result_bytes_max),
-      priority_(priority) {
+      priority_(priority),
+      note_(std::move(note)) {
   const std::lock_guard lock(shared_->mutex);
   add_thread();
 }
@@ -79,6 +81,11 @@ std::size_t ReaderPool::queued() const {
   return shared_->queue.size();
 }
 
+std::size_t ReaderPool::threads() const {
+  const std::lock_guard lock(shared_->mutex);
+  return threads_.size();
+}
+
 void ReaderPool::submit(std::shared_ptr<Mailbox> mailbox, Read read) {
   mailbox->expect();
   {
@@ -91,9 +98,14 @@ void ReaderPool::submit(std::shared_ptr<Mailbox> mailbox, Read read) {
 void ReaderPool::add_thread() {
   try {
     threads_.emplace_back([this] { run(); });
-  } catch (const std::system_error&) {
+  } catch (const std::system_error& error) {
     // The process may have no more. Those that there are will get to it.
     if (threads_.empty()) throw;
+    if (!note_) return;
+    std::exchange(note_, {})(
+        "no further thread for reads could be made (" + error.code().message() +
+        "), so they wait for " + std::to_string(threads_.size()) + " of " +
+        std::to_string(threads_max_) + ": raise the limit (TasksMax, pids.max, ulimit -u)");
   }
 }
 

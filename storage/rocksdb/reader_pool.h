@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string_view>
 #include <thread>
 #include <vector>
 
@@ -24,10 +25,13 @@ class ReaderPool {
   using Read = std::move_only_function<Finished()>;
   /// Threads of the background give way to all others (giving_way.h).
   enum class Priority { usual, background };
+  using Note = std::function<void(std::string_view)>;
 
   /// Begins with one thread, and adds another whenever all are at work, up to `threads_max`.
+  /// `note` is told of the first one that cannot be made, on a thread of the pool and with its
+  /// lock.
   ReaderPool(std::size_t threads_max, std::size_t reads_max, std::size_t result_bytes_max,
-             Priority priority = Priority::usual);
+             Priority priority, Note note = {});
   /// No read may be waiting or under way.
   ~ReaderPool();
 
@@ -35,6 +39,7 @@ class ReaderPool {
   void drop(Mailbox& mailbox);
   bool full() const;
   std::size_t queued() const;
+  std::size_t threads() const;
   /// Runs `read` on one of the threads and delivers what it made to `mailbox`; not to be called
   /// when full.
   void submit(std::shared_ptr<Mailbox> mailbox, Read read);
@@ -66,6 +71,7 @@ class ReaderPool {
   // With the mutex; none is added once the pool is stopping.
   std::vector<std::thread> threads_;
   std::size_t at_work_ = 0;
+  Note note_;  // until it has been told
 };
 
 }  // namespace grey::storage

@@ -278,10 +278,12 @@ Result<std::unique_ptr<RocksDbEngine>> RocksDbEngine::open(const std::string& pa
     const std::size_t small_results_bytes = options.read_results_bytes_max / 8;
     parts->readers =
         std::make_unique<ReaderPool>(options.reader_threads, options.reads_queued_max,
-                                     options.read_results_bytes_max - small_results_bytes);
+                                     options.read_results_bytes_max - small_results_bytes,
+                                     ReaderPool::Priority::usual, options.on_note);
     parts->small_readers =
         std::make_unique<ReaderPool>(options.small_reader_threads, options.reads_queued_max,
-                                     std::max<std::size_t>(small_results_bytes, 1));
+                                     std::max<std::size_t>(small_results_bytes, 1),
+                                     ReaderPool::Priority::usual, options.on_note);
     const auto check_room =
         room_check(*parts->environment->GetFileSystem(), path, options.free_bytes_min);
     parts->committer = std::make_unique<Committer>(
@@ -388,6 +390,8 @@ EngineCounters RocksDbEngine::counters() const {
           .scans = reads.scans,
           .queued_commit_bytes = commits.queued_bytes,
           .queued_reads = parts_->readers->queued() + parts_->small_readers->queued(),
+          .reader_threads = parts_->readers->threads() + parts_->small_readers->threads(),
+          .is_device_bound = is_device_bound(),
           .memtable_bytes = parts_->property(Properties::kCurSizeAllMemTables),
           .block_cache_bytes = parts_->property(Properties::kBlockCacheUsage),
           .table_bytes = parts_->property(Properties::kLiveSstFilesSize) + parts_->values->bytes() +

@@ -268,6 +268,9 @@ TEST_F(MetricExercises, EveryRowOfTheProcessMoves) {
 
   // A loop that is stuck is the business of apps/admin/server_test.cc: here it always answers.
   hold("grey_loop_responsive", [](double value) { return value == 1; });
+  // And slow_device_test.cc moves these two.
+  hold("grey_storage_reader_threads", [](double value) { return value >= 2; });
+  hold("grey_storage_device_bound", [](double value) { return value == 0 || value == 1; });
   hold("grey_process_threads", [](double value) { return value > 4 && value < 100; });
   hold("grey_data_directory_size_bytes", [](double value) { return value > 0; });
   hold("grey_process_start_time_seconds", [&](double value) {

@@ -1,5 +1,6 @@
 // Reads that wait for the device: that this is noticed, and that many of them can wait at once.
 #include <fcntl.h>
+#include <pthread.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -152,6 +153,47 @@ TEST_F(SlowDevice, SmallJobsWaitSideBySideUpToTheirNumberAndHoldUpNoOthers) {
   EXPECT_EQ(engine_->counters().queued_reads, more);
   device.count_down();
   executor_.run_until([&] { return ended == at_once + more; });
+}
+
+/// While it lives no thread can be made: each would need more addresses than there are.
+class NoFurtherThreads {
+ public:
+  NoFurtherThreads() {
+    ::pthread_getattr_default_np(&usual_);
+    pthread_attr_t vast;
+    ::pthread_attr_init(&vast);
+    ::pthread_attr_setstacksize(&vast, std::size_t{1} << 60);
+    ::pthread_setattr_default_np(&vast);
+    ::pthread_attr_destroy(&vast);
+  }
+  ~NoFurtherThreads() {
+    ::pthread_setattr_default_np(&usual_);
+    ::pthread_attr_destroy(&usual_);
+  }
+  NoFurtherThreads(const NoFurtherThreads&) = delete;
+  NoFurtherThreads& operator=(const NoFurtherThreads&) = delete;
+
+ private:
+  pthread_attr_t usual_{};
+};
+
+TEST_F(SlowDevice, WithoutFurtherThreadsAllIsReadAndThatIsToldOnce) {
+  constexpr int jobs = 10;
+  const auto told = std::make_shared<std::atomic<int>>(0);
+  options_.on_note = [told](std::string_view line) {
+    if (line.contains("wait for 1 of 32: raise the limit")) ++*told;
+  };
+  open();
+  const std::uint64_t threads = engine_->counters().reader_threads;
+  const NoFurtherThreads limit;
+  int ended = 0;
+  for (int i = 0; i < jobs; ++i) {
+    engine_->run_small([](BlockingReader&) { return Bytes(); },
+                       [&](const Result<Bytes>& result) { ended += result ? 1 : 0; });
+  }
+  executor_.run_until([&] { return ended == jobs; });
+  EXPECT_EQ(engine_->counters().reader_threads, threads);
+  EXPECT_EQ(*told, 1);
 }
 
 TEST_F(SlowDevice, AnEngineMayEndWhileItsThreadsAreBeingMade) {

@@ -7,9 +7,11 @@
 
 namespace grey::cluster::testing {
 
-inline constexpr std::array<std::string_view, 16> moved_by_processes = {
+inline constexpr std::array<std::string_view, 18> moved_by_processes = {
     "grey_storage_commit_queue_bytes",
     "grey_storage_reads_queued",
+    "grey_storage_reader_threads",
+    "grey_storage_device_bound",
     "grey_storage_memtable_bytes",
     "grey_storage_block_cache_bytes",
     "grey_storage_table_bytes",
