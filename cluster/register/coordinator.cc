@@ -317,7 +317,10 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
 
 void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply& reply,
                            MonotonicTime now) {
-  if (from == options_.self) own_is_late_ = false;
+  if (from == options_.self) {
+    own_is_late_ = false;
+    own_answered_at_ = now;
+  }
   if (id.for_range) {
     auto* const found = ranges_.find(id.operation);
     if (found == nullptr || found->second.generation != id.step) return;
@@ -355,7 +358,7 @@ void Coordinator::take_answer(OperationHandle handle, Running& running, std::siz
   const Step step = running.operation.on_reply(replica, reply);
   count_reply_values(running, running.operation.reply_value_bytes());
   if (running.stand_ins.test(replica) && reply.error == ErrorCode::ok) {
-    latecomers_.forget(running.operation.request().placement.replicas.nodes[replica]);
+    note_stand_in(running, replica, now);
   }
   advance(handle, running, step, now);
 }

@@ -18,6 +18,7 @@
 #include "base/random.h"
 #include "cluster/register/absences.h"
 #include "cluster/register/handle_table.h"
+#include "cluster/register/hedge_budget.h"
 #include "cluster/register/home.h"
 #include "cluster/register/line.h"
 #include "cluster/register/messages.h"
@@ -267,6 +268,7 @@ class Coordinator final : private BallotSource {
     bool answered = false;                             // early
     std::bitset<ReplicaSet::capacity> spared = {};     // replicas that nobody waits for as yet
     std::bitset<ReplicaSet::capacity> stand_ins = {};  // those, once another one was late
+    MonotonicTime hedge_helps_until = {};              // if one of them answers by then
   };
   struct Timer {
     MonotonicTime at;
@@ -302,7 +304,10 @@ class Coordinator final : private BallotSource {
   std::size_t nearest_of(const Placement& placement) const;
   std::bitset<ReplicaSet::capacity> spared_by(const Step& step, const OperationRequest& request,
                                               std::size_t nearest, MonotonicTime now) const;
+  void end_patience(OperationHandle handle, Running& running, MonotonicTime now);
+  bool are_awaited_busy(const Running& running, MonotonicTime now) const;
   void ask_spared(OperationHandle handle, Running& running, MonotonicTime now);
+  void note_stand_in(Running& running, std::size_t replica, MonotonicTime now);
   void wait_shortly(Running& running, MonotonicTime now) const;
   void advance(OperationHandle handle, Running& running, Step step, MonotonicTime now);
   /// Returns the answer of this node's own replica, if that has given it already.
@@ -387,10 +392,12 @@ class Coordinator final : private BallotSource {
   flowcontrol::PacedWindow large_values_{options_.large_values_bytes_max,
                                          options_.step_timeout / 2};
   Latecomers latecomers_;
+  HedgeBudget hedges_;
   Absences absences_;  // kept only from when a majority is missed
   // Patience has ended with this node's own replica, and it has not answered anything since. It
   // gets all writes at once, so it shows by itself when its disk is back.
   bool own_is_late_ = false;
+  MonotonicTime own_answered_at_ = MonotonicTime::min();  // but for what it had at hand
   TimerQueue<Timer> timers_;
   CoordinatorCounters counters_;
   std::size_t reply_value_bytes_ = 0;  // of all that are running

@@ -2,6 +2,7 @@
 // own replica decides alone. The others are not asked to read; what is written they get with much
 // else, some milliseconds later.
 #include <algorithm>
+#include <utility>
 
 #include "cluster/register/coordinator.h"
 
@@ -34,6 +35,40 @@ std::bitset<ReplicaSet::capacity> Coordinator::spared_by(const Step& step,
     spared.reset(next);
   }
   return spared;
+}
+
+/// A write is on its way to the others in any case. A read is more work for them.
+void Coordinator::end_patience(OperationHandle handle, Running& running, MonotonicTime now) {
+  if (running.round.kind == Step::Kind::read && are_awaited_busy(running, now)) {
+    const Duration waited = now - running.stages.last.sent;
+    if (!hedges_.try_take(now)) {
+      running.due = now + std::min(std::max(waited, Patience::least), options_.patience_max);
+      return watch(handle, running);
+    }
+    running.stand_ins = running.spared;
+    running.hedge_helps_until = now + waited;
+  }
+  ask_spared(handle, running, now);
+}
+
+/// Whether all that have yet to answer are answering others. A peer answers much from its memory,
+/// so a moment's silence means something; of the own replica only what it needs its disk for shows.
+bool Coordinator::are_awaited_busy(const Running& running, MonotonicTime now) const {
+  const ReplicaSet& replicas = running.operation.request().placement.replicas;
+  const Duration moment = std::min((now - running.stages.last.sent) / 2, options_.patience_max);
+  for (std::size_t i = 0; i < replicas.count; ++i) {
+    if (running.spared.test(i) || running.operation.settled(i)) continue;
+    const NodeId node = replicas.nodes[i];
+    const bool is_busy = node == options_.self ? own_answered_at_ > now - options_.patience_max
+                                               : environment_.has_progressed(node, now - moment);
+    if (!is_busy) return false;
+  }
+  return true;
+}
+
+void Coordinator::note_stand_in(Running& running, std::size_t replica, MonotonicTime now) {
+  latecomers_.forget(running.operation.request().placement.replicas.nodes[replica]);
+  if (now < std::exchange(running.hedge_helps_until, {})) hedges_.note_helped();
 }
 
 void Coordinator::ask_spared(OperationHandle handle, Running& running, MonotonicTime now) {

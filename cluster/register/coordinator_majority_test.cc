@@ -260,6 +260,102 @@ TEST_F(CoordinatorWrites, AllAreWaitedForWhereAllAreWanted) {
   EXPECT_EQ(cluster_.sent_count(), 3u);
 }
 
+// Many reads at once. Node 1 coordinates, and asks its own replica and node 2 first.
+class CoordinatorHedges : public CoordinatorWrites {
+ protected:
+  static constexpr std::size_t reads = 200, probes = HedgeBudget::probes_max;
+
+  /// `prompt` answers them all; the other of the two does not.
+  void begin_reads(NodeId prompt) {
+    cluster_.exchange(start(), {1, 2, 3});
+    for (std::size_t i = 0; i < reads; ++i) {
+      reads_.push_back(cluster_.start(home, ScriptedCluster::get()));
+      cluster_.exchange(reads_.back(), {prompt});
+    }
+  }
+  /// Time passes while `busy` answers others, and node 3 its hedges if it is `third_is_quick`.
+  void wait(int time_ms, std::optional<NodeId> busy, bool third_is_quick = false) {
+    for (int i = 0; i < time_ms; ++i) {
+      if (busy == home) cluster_.coordinator(home).on_reply(home, {}, {}, cluster_.now());
+      if (busy) cluster_.note_progress(*busy);
+      const std::size_t before = cluster_.sent_count();
+      cluster_.advance(milliseconds(1));
+      for (std::size_t m = before; third_is_quick && m < cluster_.sent_count(); ++m) {
+        cluster_.round_trip(ScriptedCluster::Message(cluster_.sent()[m]));
+      }
+    }
+  }
+  std::uint64_t hedges() { return cluster_.coordinator(home).counters().wider_reads; }
+  void expect_all_answered() const {
+    for (const OperationHandle read : reads_) {
+      ASSERT_TRUE(cluster_.finished(read));
+      EXPECT_EQ(cluster_.value(read), "value");
+    }
+  }
+
+  std::vector<OperationHandle> reads_;
+};
+
+// Found with disks that serve so many reads a second: each read was made twice, and half as many
+// were done.
+TEST_F(CoordinatorHedges, AreFewWhereTheOwnDiskIsBusyAndTheThirdNoQuicker) {
+  begin_reads(2);
+  wait(2000, home);
+  EXPECT_GT(hedges(), probes) << "it goes on trying";
+  EXPECT_LE(hedges(), probes + 20);
+  for (const OperationHandle read : reads_) cluster_.exchange(read, {home});
+  expect_all_answered();
+}
+
+TEST_F(CoordinatorHedges, AreFewWhereAPeerIsBusyAndTheThirdNoQuicker) {
+  begin_reads(home);
+  wait(90, 2);
+  EXPECT_EQ(hedges(), probes);
+}
+
+TEST_F(CoordinatorHedges, ThatAreAnsweredLatePayForNone) {
+  begin_reads(home);
+  wait(40, 2);
+  for (std::size_t i = 0; i < reads; ++i) {
+    const auto& sent = cluster_.sent();
+    const bool is_hedged = std::ranges::any_of(sent, [&](const auto& message) {
+      return message.replica == 3 && message.id.operation == reads_[i];
+    });
+    if (is_hedged) cluster_.exchange(reads_[i], {3});
+  }
+  wait(50, 2);
+  EXPECT_EQ(hedges(), probes);
+}
+
+TEST_F(CoordinatorHedges, ThatHelpPayForAllOthers) {
+  begin_reads(2);
+  wait(90, home, true);
+  expect_all_answered();
+}
+
+TEST_F(CoordinatorHedges, AreNotCountedOnceAPeerFallsSilent) {
+  begin_reads(home);
+  wait(40, 2);
+  ASSERT_EQ(hedges(), probes);
+  wait(100, std::nullopt);
+  EXPECT_EQ(hedges(), reads);
+}
+
+TEST_F(CoordinatorHedges, AreNotCountedOnceTheOwnDiskStalls) {
+  begin_reads(2);
+  wait(40, home);
+  ASSERT_EQ(hedges(), probes);
+  wait(100, std::nullopt);
+  EXPECT_EQ(hedges(), reads);
+}
+
+TEST_F(CoordinatorHedges, AreNotCountedForWhoRefuses) {
+  begin_reads(home);
+  wait(40, 2);
+  for (const OperationHandle read : reads_) cluster_.refuse(cluster_.latest(read, 2));
+  EXPECT_EQ(hedges(), reads);
+}
+
 TEST(Patience, IsLongerThanWhatRoundsTakeLately) {
   Patience patience(milliseconds(50));
   EXPECT_EQ(patience.get(), milliseconds(12) + std::chrono::microseconds(500));  // nothing known

@@ -18,6 +18,8 @@ namespace grey::cluster {
 /// deviation. So rounds that overlap make one sample, the longest of them.
 class Patience {
  public:
+  static constexpr Duration least = std::chrono::milliseconds(1);  // a moment of the scheduler's
+
   /// At most `most`; zero: everybody is asked at once.
   explicit Patience(Duration most) noexcept : most_(most), mean_(most / 4) {}
 
@@ -32,10 +34,7 @@ class Patience {
     mean_ += (took - mean_) / 8;
   }
 
-  Duration get() const noexcept {
-    constexpr Duration least = std::chrono::milliseconds(1);  // a moment of the scheduler's
-    return std::min(std::max(mean_ + 4 * deviation_, least), most_);
-  }
+  Duration get() const noexcept { return std::min(std::max(mean_ + 4 * deviation_, least), most_); }
 
  private:
   Duration most_;
