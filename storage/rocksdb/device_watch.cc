@@ -21,17 +21,9 @@ ReadTimes ReadTimes::between(const ThreadUsage& began, const ThreadUsage& ended,
   return read;
 }
 
-// To ask for the time queued takes long, and is not to pass for a part of the read.
-DeviceWatch::Sample::Sample(DeviceWatch& watch, Duration now) : watch_(watch) {
-  if (!watch_.take_turn_to_sample(now)) return;
-  queued_before_ = thread_time_queued();
-  began_ = thread_usage();
-}
-
 DeviceWatch::Sample::~Sample() {
-  if (!began_) return;
   const ThreadUsage ended = thread_usage();
-  watch_.note(ReadTimes::between(*began_, ended, thread_time_queued() - queued_before_));
+  watch_.note(ReadTimes::between(began_, ended, thread_time_queued() - queued_before_));
 }
 
 bool DeviceWatch::take_turn_to_sample(Duration now) {

@@ -5,7 +5,6 @@
 #pragma once
 #include <atomic>
 #include <mutex>
-#include <optional>
 
 #include "base/clock.h"
 #include "base/thread_usage.h"
@@ -24,28 +23,29 @@ struct ReadTimes {
 
 class DeviceWatch {
  public:
-  /// Lives as long as a read takes, on its thread. Only one in some milliseconds measures anything,
-  /// since that takes as long as a read from memory. `now` is of any monotonic clock.
+  /// Lives as long as a read takes, on its thread.
   class Sample {
    public:
-    Sample(DeviceWatch& watch, Duration now);
+    explicit Sample(DeviceWatch& watch) : watch_(watch) {}
     ~Sample();
     Sample(const Sample&) = delete;
     Sample& operator=(const Sample&) = delete;
 
    private:
     DeviceWatch& watch_;
-    Duration queued_before_{};
-    std::optional<ThreadUsage> began_;
+    // To ask for the time queued takes long, and is not to pass for a part of the read.
+    const Duration queued_before_ = thread_time_queued();
+    const ThreadUsage began_ = thread_usage();
   };
 
+  /// True once in some milliseconds, since a sample takes as long as a read from memory. `now` is
+  /// of any monotonic clock.
+  bool take_turn_to_sample(Duration now);
   /// The last few dozen count.
   void note(const ReadTimes& read);
   bool is_device_bound() const noexcept { return is_bound_.load(std::memory_order_relaxed); }
 
  private:
-  bool take_turn_to_sample(Duration now);
-
   std::atomic<bool> is_bound_ = false;
   std::atomic<Duration> next_sample_at_ = Duration();
   std::mutex mutex_;

@@ -1,6 +1,7 @@
 #include "storage/rocksdb/reader.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "storage/rocksdb/memtable.h"
 #include "storage/rocksdb/status.h"
@@ -25,16 +26,12 @@ Peeked peek_kept(const ValueFiles& values, ByteView reference, std::size_t value
   return {true, *std::move(value)};
 }
 
-DeviceWatch::Sample sample_of(const ReadSource& from) {
-  return {from.device, Duration(from.database.GetEnv()->NowNanos())};
-}
-
 }  // namespace
 
 Result<std::optional<Bytes>> Reader::get_beginning(ByteView key, std::size_t value_bytes_max) {
   ++gets_;
   if (!make_readable(key)) return std::unexpected(readable_.error());
-  const auto sample = sample_of(from_);
+  const auto sample = sample_if_due();
   const ValueFiles::Lease files = from_.values.lease();
   Bytes stored;
   const auto status = from_.database.Get(options(), key, &stored);
@@ -77,7 +74,7 @@ std::vector<Peeked> Reader::peek(std::span<const Bytes> keys, std::size_t value_
   std::vector<Peeked> peeked(keys.size());
   if (!has_all_ && !from_.committer.are_readable(keys)) return peeked;
   gets_ += keys.size();
-  const auto sample = sample_of(from_);
+  const auto sample = sample_if_due();
   const std::vector<rocksdb::Slice> wanted(keys.begin(), keys.end());
   prefetch_places(from_.memtables, wanted);
   std::vector<rocksdb::PinnableSlice> stored(keys.size());
@@ -94,6 +91,17 @@ std::vector<Peeked> Reader::peek(std::span<const Bytes> keys, std::size_t value_
                     : peeked_of(found[i], held, value_bytes_max);
   }
   return peeked;
+}
+
+// Two in a row: the turn mostly falls to what follows a slow read. In jobs that look for a key's
+// promise and then read its record, that would always be the promise.
+std::optional<DeviceWatch::Sample> Reader::sample_if_due() {
+  if (!std::exchange(samples_next_, false)) {
+    const Duration now(from_.database.GetEnv()->NowNanos());
+    if (!from_.device.take_turn_to_sample(now)) return std::nullopt;
+    samples_next_ = true;
+  }
+  return std::optional<DeviceWatch::Sample>(std::in_place, from_.device);
 }
 
 bool Reader::make_readable(std::optional<ByteView> key) {

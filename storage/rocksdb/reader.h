@@ -53,12 +53,14 @@ class Reader final : public BlockingReader {
   std::uint64_t gets() const noexcept { return gets_; }
 
  private:
+  std::optional<DeviceWatch::Sample> sample_if_due();
   bool make_readable(std::optional<ByteView> key);
   rocksdb::ReadOptions options() const;
   std::unexpected<Error> failed(const rocksdb::Status& status, std::string_view what) const;
 
   const ReadSource& from_;
   const SnapshotPointer snapshot_;
+  bool samples_next_ = false;
   Status readable_;
   bool has_all_ = false;
   std::uint64_t gets_ = 0;

@@ -124,6 +124,22 @@ TEST_F(SlowDevice, IsNoticedByAPeek) {
   EXPECT_EQ(engine_->is_device_bound(), has_device);
 }
 
+TEST_F(SlowDevice, IsNoticedBehindAReadThatNeededNone) {
+  fill();
+  ASSERT_EQ(commit(2), ErrorCode::ok);
+  const bool has_device = forget_tables();
+  bool has_ended = false;
+  engine_->run(
+      [](BlockingReader& reader) {
+        EXPECT_TRUE(reader.get("n2").value());
+        EXPECT_TRUE(reader.get("n1").value());
+        return Bytes();
+      },
+      [&](const Result<Bytes>&) { has_ended = true; });
+  executor_.run_until([&] { return has_ended; });
+  EXPECT_EQ(engine_->is_device_bound(), has_device);
+}
+
 TEST_F(SlowDevice, IsNotBlamedForWhatTheKernelHasCached) {
   fill();
   const long before = sectors_read();
