@@ -20,18 +20,18 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare  # noqa: E402
 
 READS_PER_SECOND = 500  # of each node: so few that two processors are not the limit
-Load = collections.namedtuple("Load", "workload keys value_bytes pace")
+Load = collections.namedtuple("Load", "workload keys value_bytes pace slow_nodes", defaults=[3])
 # Nodes have the states of the first kind's keys in memory, and of the others' few.
 KINDS = [("get", 20_000, 16_000), ("get", 250_000, 1000), ("put", 250_000, 1000)]
 PACES = ["--outstanding 32", "--outstanding 256", "--outstanding 3000", "--rate 6000"]
 LOADS = [Load(*kind, pace) for kind in KINDS for pace in PACES]
+LOADS += [Load(*KINDS[0], pace, slow_nodes=1) for pace in PACES]  # the others can stand in
 
 
 def measure(far_device, greyctl, load):
     """Operations a second that succeeded, and the errors of the others."""
     with tempfile.TemporaryDirectory() as directory:
-        flag = pathlib.Path(directory, "far")
-        within = ["env", f"LD_PRELOAD={far_device}", f"FAR_DEVICE_FLAG={flag}",
+        within = ["env", f"LD_PRELOAD={far_device}", f"FAR_DEVICE_USERS={directory}",
                   f"FAR_DEVICE_READS_PER_SECOND={READS_PER_SECOND}"]
         with cluster(greyctl, f"{directory}/cluster", [], within) as reach:
             def run(*arguments):
@@ -46,10 +46,15 @@ def measure(far_device, greyctl, load):
                      "--value-bytes", load.value_bytes]
             run(*bench, "--warm-up", "0", "--duration", "10ms")
             run("repair", "status", "--wait", f"{PATIENCE_S}s")
-            flag.touch()
+            flags = [pathlib.Path(directory, lock.read_text().strip())  # that has the node's pid
+                     for lock in sorted(pathlib.Path(directory).glob("cluster/node*/lock"))]
+            assert len(flags) == 3
+            for flag in flags[:load.slow_nodes]:
+                flag.touch()
             report = json.loads(run(*bench, "--skip-load", "--seed", "2", "--warm-up", "2s",
                                     "--duration", "4s", *load.pace.split()))
-            flag.unlink()
+            for flag in flags:
+                flag.unlink(missing_ok=True)
     return report["operations_per_second"], report["errors"]
 
 
@@ -58,12 +63,12 @@ def main():
     far_device = pathlib.Path(builds[-1]).resolve().parents[2] / "tests/cluster/libfar_device.so"
     if not far_device.exists():
         sys.exit(f"{sys.argv[0]}: there is no {far_device}; its target is far_device")
-    print("| load | keys | value, KB | pace |" + " a second | failed |" * len(builds))
-    print("|---|---:|---:|---|" + "---:|---:|" * len(builds))
+    print("| slow nodes | load | keys | value, KB | pace |" + " a second | failed |" * len(builds))
+    print("|---:|---|---:|---:|---|" + "---:|---:|" * len(builds))
     for load in loads:
         cells = compare(functools.partial(measure, far_device), builds, round_count, load)
-        print(f"| {load.workload} | {load.keys:,} | {load.value_bytes / 1000:g} | `{load.pace}` | "
-              f"{cells} |", flush=True)
+        print(f"| {load.slow_nodes} | {load.workload} | {load.keys:,} | "
+              f"{load.value_bytes / 1000:g} | `{load.pace}` | {cells} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 // For LD_PRELOAD: a device like a cloud's, whatever the machine has for one and whatever its kernel
-// caches. It is there while the file exists that FAR_DEVICE_FLAG names. Each pread() then takes
-// FAR_DEVICE_LATENCY_US, and a process has no more of them than FAR_DEVICE_READS_PER_SECOND.
+// caches. A process has it while a file is named by its id in the folder FAR_DEVICE_USERS. Each
+// pread() then takes FAR_DEVICE_LATENCY_US, and there are no more than FAR_DEVICE_READS_PER_SECOND.
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <mutex>
+#include <string>
 #include <thread>
 
 namespace {
@@ -40,7 +41,8 @@ Clock::time_point end_of_next_read() {
 
 // NOLINTBEGIN(readability-inconsistent-declaration-parameter-name): the library's are reserved
 extern "C" ssize_t pread(int file, void* to, std::size_t bytes, off_t offset) {
-  if (::access(setting("FAR_DEVICE_FLAG", ""), F_OK) == 0) {
+  const std::string flag = setting("FAR_DEVICE_USERS", "") + ("/" + std::to_string(::getpid()));
+  if (::access(flag.c_str(), F_OK) == 0) {
     std::this_thread::sleep_until(end_of_next_read());
     ++sectors_read;
   }

@@ -19,7 +19,7 @@ class NodesOnASlowDevice : public ::testing::TestWithParam<int> {
   NodesOnASlowDevice() {
     set("GREY_CORES", std::to_string(GetParam()));
     set("LD_PRELOAD", FAR_DEVICE);
-    set("FAR_DEVICE_FLAG", flag_);
+    set("FAR_DEVICE_USERS", scene_.directory.path());
     set("FAR_DEVICE_LATENCY_US", "20000");
     // The sanitizer insists on being the first library, and can do without.
     set("ASAN_OPTIONS",
@@ -69,7 +69,6 @@ class NodesOnASlowDevice : public ::testing::TestWithParam<int> {
   }
 
   Scene scene_;
-  const std::string flag_ = scene_.directory.path() + "/slow";
 
  private:
   void set(const char* name, const std::string& value) {
@@ -86,8 +85,8 @@ TEST_P(NodesOnASlowDevice, NoticeItAndReadSideBySide) {
   for (const auto& node : scene_.cluster.nodes()) {
     EXPECT_EQ(metric(node, "grey_storage_device_bound"), 0);
     EXPECT_LE(metric(node, "grey_storage_reader_threads"), usual_threads_max);
+    std::ofstream(scene_.directory.path() + "/" + std::to_string(node.pid)).close();
   }
-  std::ofstream(flag_).close();
   // One at a time, until each node has had a read of its own.
   SyncClient client(scene_.client_options());
   const auto has_noticed = [](const auto& node) {
