@@ -57,8 +57,8 @@ void spend_descriptors(std::uint64_t spare, storage::RocksDbOptions& engine, spd
   engine.open_journal_files_max = std::min(engine.open_journal_files_max, spare - more_readers);
   log.info(
       "reads from the device have {} threads for small values and keep {} files of the journal "
-      "open; "
-      "they would be faster with {} more open files than the clients need (ulimit -n, LimitNOFILE)",
+      "open; they would be faster with {} more open files than the clients need (ulimit -n, "
+      "LimitNOFILE)",
       engine.small_reader_threads, engine.open_journal_files_max, wanted);
 }
 
