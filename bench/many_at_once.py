@@ -5,7 +5,6 @@
 
 Builds take turns, each time with a new cluster (`greyctl dev`). Prints a table in Markdown."""
 import collections
-import json
 import pathlib
 import subprocess
 import sys
@@ -13,7 +12,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare, total  # noqa: E402
+from dev_cluster import PATIENCE_S, bench_together, cluster, command_line, compare, sum_up  # noqa: E402
 
 KEYS = 10_000  # of a load without `keys`; none of them is there at first
 Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])
@@ -31,22 +30,15 @@ LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 3
 def measure(greyctl, load):
     """Operations a second that succeeded, and the errors of the others."""
     with tempfile.TemporaryDirectory() as directory, cluster(greyctl, directory, []) as reach:
-        bench = [greyctl, *reach, "-o", "json", "bench", "--value-bytes", str(load.value_bytes),
-                 "--keys", str(load.keys or KEYS)]
+        keys = ["--value-bytes", load.value_bytes, "--keys", load.keys or KEYS]
         if load.keys:
-            subprocess.run([*bench, "--workload", "get", "--warm-up", "0", "--duration", "1s"],
+            subprocess.run([greyctl, *reach, "bench", *map(str, keys), "--workload", "get",
+                            "--warm-up", "0", "--duration", "1s"],
                            stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
         workload = "put" if load.name == "overwrite" else load.name
-        command = [*bench, "--skip-load", "--workload", workload,
-                   "--outstanding", str(load.outstanding), "--duration", "5s"]
-        clients = [subprocess.Popen([*command, "--seed", str(i + 1)], stdout=subprocess.PIPE)
-                   for i in range(load.clients)]
-        printed = [client.communicate(timeout=PATIENCE_S)[0] for client in clients]
-    if any(client.returncode not in BENCH_RAN for client in clients):
-        sys.exit(f"many_at_once: {greyctl} could not run {load}")
-    reports = [json.loads(text) for text in printed]
-    return (sum(report["operations_per_second"] for report in reports),
-            total(report["errors"] for report in reports))
+        return sum_up(bench_together(greyctl, reach, [
+            [*keys, "--skip-load", "--workload", workload, "--outstanding", load.outstanding,
+             "--duration", "5s", "--seed", i + 1] for i in range(load.clients)]))
 
 
 def main():

@@ -9,7 +9,6 @@ builds has to have it). Builds take turns, each time with a new cluster (`greyct
 table in Markdown."""
 import collections
 import functools
-import json
 import pathlib
 import subprocess
 import sys
@@ -17,15 +16,23 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
-from dev_cluster import BENCH_RAN, PATIENCE_S, cluster, command_line, compare  # noqa: E402
+from dev_cluster import PATIENCE_S, bench_together, cluster, command_line, compare, sum_up  # noqa: E402
 
 READS_PER_SECOND = 500  # of each node: so few that two processors are not the limit
-Load = collections.namedtuple("Load", "workload keys value_bytes pace slow_nodes", defaults=[3])
+# Each of the clients has that pace. `beside`: what is told is not theirs, but what one more client
+# gets meanwhile, whose few keys are in memory.
+Load = collections.namedtuple("Load", "workload keys value_bytes pace slow_nodes clients beside",
+                              defaults=[3, 1, False])
+# The queues of an overload take seconds to fill, and what they turn away as long to come back.
+TIMES = ["--warm-up", "8s", "--duration", "6s"]
+BESIDE = ["--workload", "get", "--prefix", "beside/", "--keys", "100", "--outstanding", "32"]
 # Nodes have the states of the first kind's keys in memory, and of the others' few.
 KINDS = [("get", 20_000, 16_000), ("get", 250_000, 1000), ("put", 250_000, 1000)]
 PACES = ["--outstanding 32", "--outstanding 256", "--outstanding 3000", "--rate 6000"]
 LOADS = [Load(*kind, pace) for kind in KINDS for pace in PACES]
 LOADS += [Load(*KINDS[0], pace, slow_nodes=1) for pace in PACES]  # the others can stand in
+LOADS += [Load(*kind, PACES[2], clients=4, beside=beside)
+          for kind in KINDS[1:] for beside in (False, True)]
 
 
 def measure(far_device, greyctl, load):
@@ -34,28 +41,24 @@ def measure(far_device, greyctl, load):
         within = ["env", f"LD_PRELOAD={far_device}", f"FAR_DEVICE_USERS={directory}",
                   f"FAR_DEVICE_READS_PER_SECOND={READS_PER_SECOND}"]
         with cluster(greyctl, f"{directory}/cluster", [], within) as reach:
-            def run(*arguments):
-                ran = subprocess.run([greyctl, *reach, "-o", "json", *map(str, arguments)],
-                                     capture_output=True, text=True, timeout=2 * PATIENCE_S,
-                                     check=False)
-                if ran.returncode not in BENCH_RAN:
-                    sys.exit(f"{sys.argv[0]}: greyctl {arguments[0]}: {ran.stderr}")
-                return ran.stdout
-
-            bench = ["bench", "--workload", load.workload, "--keys", load.keys,
+            bench = ["--workload", load.workload, "--keys", load.keys,
                      "--value-bytes", load.value_bytes]
-            run(*bench, "--warm-up", "0", "--duration", "10ms")
-            run("repair", "status", "--wait", f"{PATIENCE_S}s")
+            for keys in [bench] + [BESIDE] * load.beside:
+                bench_together(greyctl, reach, [[*keys, "--warm-up", "0", "--duration", "10ms"]])
+            subprocess.run([greyctl, *reach, "repair", "status", "--wait", f"{PATIENCE_S}s"],
+                           capture_output=True, timeout=2 * PATIENCE_S, check=True)
             flags = [pathlib.Path(directory, lock.read_text().strip())  # that has the node's pid
                      for lock in sorted(pathlib.Path(directory).glob("cluster/node*/lock"))]
             assert len(flags) == 3
             for flag in flags[:load.slow_nodes]:
                 flag.touch()
-            report = json.loads(run(*bench, "--skip-load", "--seed", "2", "--warm-up", "2s",
-                                    "--duration", "4s", *load.pace.split()))
+            clients = [[*bench, *load.pace.split()]] * load.clients + [BESIDE] * load.beside
+            reports = bench_together(greyctl, reach, [
+                [*client, "--skip-load", "--seed", seed, *TIMES]
+                for seed, client in enumerate(clients, 2)])
             for flag in flags:
                 flag.unlink(missing_ok=True)
-    return report["operations_per_second"], report["errors"]
+    return sum_up(reports[-1:] if load.beside else reports)
 
 
 def main():
@@ -68,7 +71,8 @@ def main():
     for load in loads:
         cells = compare(functools.partial(measure, far_device), builds, round_count, load)
         print(f"| {load.slow_nodes} | {load.workload} | {load.keys:,} | "
-              f"{load.value_bytes / 1000:g} | `{load.pace}` | {cells} |", flush=True)
+              f"{load.value_bytes / 1000:g} | {'beside ' * load.beside}{load.clients} x "
+              f"`{load.pace}` | {cells} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -54,6 +54,23 @@ def total(errors):
     return sum(map(collections.Counter, errors), collections.Counter())
 
 
+def bench_together(greyctl, reach, flags_of_each):
+    """The reports of as many `greyctl bench` as there are lists of flags, which run at once."""
+    clients = [subprocess.Popen([greyctl, *reach, "-o", "json", "bench", *map(str, flags)],
+                                stdout=subprocess.PIPE) for flags in flags_of_each]
+    printed = [client.communicate(timeout=PATIENCE_S)[0] for client in clients]
+    for client in clients:
+        if client.returncode not in BENCH_RAN:
+            sys.exit(f"{sys.argv[0]}: {' '.join(client.args)} ended with {client.returncode}")
+    return [json.loads(text) for text in printed]
+
+
+def sum_up(reports):
+    """Operations a second that succeeded, and the errors of the others."""
+    return (sum(report["operations_per_second"] for report in reports),
+            total(report["errors"] for report in reports))
+
+
 def cells(turns):
     """Two cells of Markdown for the (figure, errors) of a build's turns."""
     rates, errors = zip(*turns)
