@@ -25,6 +25,7 @@ struct MemoryDiskOptions {
   Duration sync_latency_max{0};
   Duration read_latency_min{0};
   Duration read_latency_max{0};
+  Duration read_interval{0};  // between the begins of two reads, at least: later ones wait
 
   double sync_stall_chance = 0;  // of each sync: takes the stall's time longer
   Duration sync_stall_min{0};
@@ -142,6 +143,7 @@ class MemoryDisk {
   Random random_;
   MemoryDiskOptions options_;
   MemoryDiskCounters counters_;
+  MonotonicTime next_read_at_{};
   SyncHook hook_;
   VersionedMap map_;
   std::deque<Unsynced> log_;

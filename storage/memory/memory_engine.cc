@@ -152,6 +152,11 @@ void MemoryEngine::read(const Snapshot* snapshot,
   auto& counters = disk_.counters_;
   ++counters.reads;
   Duration latency = random.between(options.read_latency_min, options.read_latency_max);
+  if (options.read_interval > Duration(0)) {
+    const MonotonicTime begin = std::max(disk_.next_read_at_, executor_.now());
+    disk_.next_read_at_ = begin + options.read_interval;
+    latency += begin - executor_.now();
+  }
   if (random.chance(options.slow_read_chance)) {
     ++counters.slow_reads;
     latency += random.between(options.slow_read_min, options.slow_read_max);
