@@ -116,7 +116,11 @@ std::optional<Profile> Profile::draw(std::string_view kind, Random& random) {
     ++p->keys;
     return p;
   };
-  if (kind == "cramped") return with(&Profile::is_cramped, one_of({"hostile", "wide", "home"}));
+  if (kind == "cramped") {
+    auto p = with(&Profile::is_cramped, one_of({"hostile", "wide", "home"}));
+    if (random.chance(0.7)) p->cache_bytes_max = 600;  // so that keys are cold again and again
+    return p;
+  }
   if (kind == "swamped") {
     return with(&Profile::is_swamped, one_of({"home", "home", "hostile", "purge", "memory"}));
   }

@@ -53,7 +53,7 @@ struct Profile {
   bool use_home = true;
   /// Coordinators ask a majority first; false: everybody at once, and so they see more.
   bool is_patient = true;
-  /// Coordinators have room for one value at a time, as if all were large.
+  /// Coordinators have room for one value at a time, as if all were large, and for one cold key.
   bool is_cramped = false;
   /// Replicas refuse when a few requests wait for their disks, those of their own node included.
   bool is_swamped = false;

@@ -20,6 +20,7 @@ static storage::MemoryDiskOptions disk_options(const Profile& profile) {
   options.sync_stall_min = std::chrono::milliseconds(50);
   options.sync_stall_max = std::chrono::milliseconds(1500);
   options.early_visibility_chance = 0.2;
+  options.is_device_bound = profile.is_cramped;
   options.read_io_error_chance = profile.disk_error_chance;
   options.bit_rot_chance = profile.disk_error_chance;
   options.commit_io_error_chance = profile.disk_error_chance / 2;
@@ -74,7 +75,10 @@ void SimulatedNode::boot() {
   options.coordinator.incarnation = incarnation_;
   options.coordinator.use_home = profile_.use_home;
   if (!profile_.is_patient) options.coordinator.patience_max = {};
-  if (profile_.is_cramped) options.coordinator.small_values_bytes_max = 1;
+  if (profile_.is_cramped) {
+    options.coordinator.small_values_bytes_max = 1;
+    options.coordinator.cold_operations_max = 1;
+  }
   if (profile_.is_forgetful) {
     options.coordinator.marks_bytes_max = cluster::HomeKeys::mark_bytes << random_.below(3);
     options.coordinator.repromise_interval = profile_.operation_timeout;
@@ -219,6 +223,7 @@ void SimulatedNode::crash() {
   recovered_.losses_accepted += life.losses_accepted;
   recovered_.records += life.records;
   earlier_paced_writes_ = paced_writes();
+  earlier_paced_cold_ = paced_cold();
   scrubber_.reset();
   recoveries_.reset();
   node_.reset();
@@ -232,6 +237,10 @@ std::uint64_t SimulatedNode::losses_accepted() const {
 
 std::uint64_t SimulatedNode::paced_writes() const {
   return earlier_paced_writes_ + (running() ? node_->coordinator().counters().paced_writes : 0);
+}
+
+std::uint64_t SimulatedNode::paced_cold() const {
+  return earlier_paced_cold_ + (running() ? node_->coordinator().counters().paced_cold : 0);
 }
 
 void SimulatedNode::crash_at_sync_point(std::uint32_t countdown, std::function<void()> then) {

@@ -82,6 +82,8 @@ class SimulatedNode final : private cluster::PeerSender,
   std::uint64_t losses_accepted() const;
   /// Writes that waited for room, in all of its lives.
   std::uint64_t paced_writes() const;
+  /// Operations that waited for room at its device, likewise.
+  std::uint64_t paced_cold() const;
   void check_invariants() const;
 
  private:
@@ -138,6 +140,7 @@ class SimulatedNode final : private cluster::PeerSender,
   bool faults_ended_ = false;
   cluster::RecoveryCounters recovered_;  // of earlier lives
   std::uint64_t earlier_paced_writes_ = 0;
+  std::uint64_t earlier_paced_cold_ = 0;
   bool ready_ = false;
   std::uint64_t incarnation_ = 0;
   std::uint32_t sync_countdown_ = 0;

@@ -303,6 +303,7 @@ class Run {
     for (const auto& node : nodes_) {
       report_.sync_points += node->disk().counters().sync_points;
       report_.paced_writes += node->paced_writes();
+      report_.paced_cold += node->paced_cold();
       if (node->ready()) {
         report_.expiry_writes += node->store().coordinator().counters().expiry_writes;
         report_.tombstones_dropped += node->store().tombstones().counters().dropped;

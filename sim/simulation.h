@@ -41,6 +41,7 @@ struct RunReport {
   std::uint64_t expiry_writes = 0;       // of the nodes' last lives
   std::uint64_t tombstones_dropped = 0;  // the same
   std::uint64_t paced_writes = 0;        // of all lives
+  std::uint64_t paced_cold = 0;          // the same
   std::uint64_t ranges_recovered = 0;
   std::uint64_t keys_recovered = 0;
   std::uint64_t keys_left_faulty = 0;  // by recoveries of ranges

@@ -81,14 +81,17 @@ TEST(Simulation, TheSameSeedIsTheSameRun) {
   }
 }
 
-TEST(Simulation, InMostCrampedRunsWritesWaitForRoom) {
+TEST(Simulation, InMostCrampedRunsOperationsWaitForRoom) {
   int runs_with_waits = 0;
+  int runs_with_waits_at_devices = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const auto run = run_simulation({.seed = seed, .profile = "cramped", .bugs = {}});
     ASSERT_TRUE(run.has_value());
     runs_with_waits += run->paced_writes > 0 ? 1 : 0;
+    runs_with_waits_at_devices += run->paced_cold > 0 ? 1 : 0;
   }
   EXPECT_GT(runs_with_waits, 10);
+  EXPECT_GT(runs_with_waits_at_devices, 10);
 }
 
 TEST(Simulation, InManyTwofoldRunsARangeComesBackWithoutAKey) {

@@ -136,6 +136,15 @@ void values_are_large(Watcher& watcher) {
 }
 
 /// The first node with the smallest budget that there is.
+void devices_are_the_limit(Watcher& watcher) {
+  NodeWorld w(1, {.read_interval = 2ms, .is_device_bound = true});
+  boot_all(w, watcher);
+  const auto client = w.client_of(1);
+  for (int i = 0; i < 600; ++i) w.get(*client, "cold" + std::to_string(i), nullptr);
+  ASSERT_TRUE(w.run_until_ended());
+  watcher.look(w);
+}
+
 void make_small(NodeWorld& w) {
   NodeConfig small = testing::simulated_config(1, w.topology);
   small.memory_budget_bytes = 128u << 20;
@@ -504,12 +513,26 @@ const std::map<std::string_view, std::set<std::string>> constants = {
 
 TEST(MetricExercises, EveryRowMoves) {
   Watcher watcher;
-  for (const auto& scenario :
-       {clients_at_work, nodes_come_and_go, an_outcome_stays_unknown, too_many_clients, disks_fail,
-        a_peer_keeps_failing, a_majority_is_slow, the_queues_are_full, more_than_fits,
-        a_disk_stands_still, clients_are_particular, clients_list, shards_share_a_node,
-        replicas_differ, keys_are_removed, everything_is_scrubbed, ranges_get_busy, a_key_is_hot,
-        values_are_large}) {
+  for (const auto& scenario : {clients_at_work,
+                               nodes_come_and_go,
+                               an_outcome_stays_unknown,
+                               too_many_clients,
+                               disks_fail,
+                               a_peer_keeps_failing,
+                               a_majority_is_slow,
+                               the_queues_are_full,
+                               more_than_fits,
+                               a_disk_stands_still,
+                               clients_are_particular,
+                               clients_list,
+                               shards_share_a_node,
+                               replicas_differ,
+                               keys_are_removed,
+                               everything_is_scrubbed,
+                               ranges_get_busy,
+                               a_key_is_hot,
+                               values_are_large,
+                               devices_are_the_limit}) {
     scenario(watcher);
     watcher.forget();
   }

@@ -46,6 +46,8 @@ StoreNodeOptions store_options(const NodeConfig& config, const MemoryPlan& plan,
   if (config.slow_operation_ms > 0) {
     options.coordinator.slow_after = std::chrono::milliseconds(config.slow_operation_ms);
   }
+  // The gate's target is for the quickest of a moment, and this one for all.
+  options.coordinator.cold_target = 2 * config.overload_target;
   options.replica.epoch = config.topology.epoch;
   options.replica.self = config.node;
   options.replica.process = {environment.incarnation, environment.process_nonce};
@@ -140,7 +142,9 @@ Node::Node(NodeConfig config, Ring ring, NodeEnvironment environment,
           },
           [this](bool exactly) {
             if (exactly) clients_.run_arrived();
-            return store_.coordinator().waiting_for_turn() + lists_.waiting();
+            const Coordinator& coordinator = store_.coordinator();
+            return coordinator.waiting_for_turn() + coordinator.waiting_for_device() +
+                   lists_.waiting();
           })),
       bulk_(environment_.transport,
             [this](const rpc::IncomingRequest& request, rpc::Responder responder) {

@@ -189,6 +189,12 @@ constexpr NodeMetric table[] = {
     {{"grey_wider_reads_total", counter, "",
       "Reads that asked more than a majority: it did not agree, or not soon"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().wider_reads)); }},
+    {{"grey_hedges_withheld_total", counter, "",
+      "Times that a late read asked no more replicas: its own were busy, and hedges had not "
+      "helped"},
+     [](Figures n, Out out) {
+       out.add(value_of(n.store.coordinator().counters().hedges_withheld));
+     }},
     {{"grey_wider_writes_total", counter, "",
       "Writes of a home whose first majority took longer than usual"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().wider_writes)); }},
@@ -199,6 +205,9 @@ constexpr NodeMetric table[] = {
     {{"grey_paced_writes_total", counter, "",
       "Writes that waited until the values of others had reached the replicas"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().paced_writes)); }},
+    {{"grey_paced_cold_operations_total", counter, "",
+      "Operations that waited until this node's device had read the keys of others"},
+     [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().paced_cold)); }},
     {{"grey_outcomes_unknown_total", counter, "", "Operations whose outcome stayed unknown"},
      [](Figures n, Out out) { out.add(value_of(n.store.coordinator().counters().unknown)); }},
     {{"grey_expiry_writes_total", counter, "",

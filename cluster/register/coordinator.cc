@@ -92,7 +92,7 @@ void Coordinator::start(OperationHandle handle, OperationRequest&& request, Mono
     refused.round_seen = seen;
     end(handle, std::move(refused), now);
   } else if (kind == OperationKind::get) {
-    execute(handle, running, running.operation.begin_read(), now);
+    run_get(handle, running, now);
   } else if ((is_write(kind) && options_.bugs.has(PlantedBug::home_writes_side_by_side)) ||
              ask_for_turn(handle, running, now)) {
     ready_.push_back(handle);
@@ -122,6 +122,11 @@ void Coordinator::run_ready(MonotonicTime now) {
       run_write(handle, *running, now);
     }
   }
+}
+
+void Coordinator::run_get(OperationHandle handle, Running& running, MonotonicTime now) {
+  if (!ask_for_device(handle, running, now)) return;
+  execute(handle, running, running.operation.begin_read(), now);
 }
 
 void Coordinator::run_write(OperationHandle handle, Running& running, MonotonicTime now) {
@@ -167,6 +172,11 @@ Step Coordinator::first_step_at_home(Operation& operation, const HomeRange& home
 }
 
 void Coordinator::execute(OperationHandle handle, Running& running, Step step, MonotonicTime now) {
+  // The first round is over without the own replica's answer: later ones wait for other things.
+  if (running.device_room == Running::Room::held && running.step > 0 &&
+      step.kind != Step::Kind::wait) {
+    leave_device(handle, running, false, now);
+  }
   switch (step.kind) {
     case Step::Kind::finish:
       return end(handle, running.operation.take_result(), now);
@@ -339,6 +349,7 @@ void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply&
   if (replica < 0) return;
   note_promise(running.home, reply.range_promise, now);
   if (running.step != id.step && !options_.bugs.has(PlantedBug::old_answers_count)) return;
+  if (from == options_.self) leave_device(id.operation, running, reply.error == ErrorCode::ok, now);
   take_answer(id.operation, running, static_cast<std::size_t>(replica), reply, now);
   run_ready(now);
 }
@@ -457,7 +468,7 @@ void Coordinator::end(OperationHandle handle, OperationResult&& result, Monotoni
   home.round_seen = std::max(home.round_seen, running.operation.round_seen());
   highest_round_ = std::max(highest_round_, home.round_seen);
   if (result.error == ErrorCode::ok && request.kind == OperationKind::get) {
-    read_patience_.note(running.stages.started, now);
+    read_patience_.note(running.stages.begun, now);
   } else if (result.fast_path) {
     write_patience_.note(running.stages.last.sent, now);
   }

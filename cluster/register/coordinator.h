@@ -75,6 +75,8 @@ class CoordinatorEnvironment {
   virtual bool has_progressed(NodeId, MonotonicTime) const { return false; }
   /// Whether this node's own replica of the range can answer; false while it recovers (rule 17).
   virtual bool has_vote(RangeToken) const { return true; }
+  /// Whether what this node's own replica has not at hand is likely to wait for a device.
+  virtual bool is_device_bound() const { return false; }
   /// The node's wall clock (BallotSource::unix_time_ms()).
   virtual std::uint64_t unix_time_ms() const { return 0; }
 };
@@ -128,6 +130,10 @@ struct CoordinatorOptions {
   std::size_t small_values_bytes_max = 4u << 20;
   std::size_t large_values_bytes_max = 8u << 20;  // what time_for_value() expects in a step_timeout
   std::size_t large_value_bytes_min = 256u << 10;
+  /// While the node is device-bound: operations that wait for its own replica to read their keys.
+  /// No more than that answers within the target; further ones wait and end as those writes do.
+  std::size_t cold_operations_max = 16'384;
+  Duration cold_target = std::chrono::milliseconds(100);
   /// Async writes that run on after their answers; beyond it such a write is answered as any other.
   std::size_t early_answers_max = 1024;
   bool use_home = true;  // false: every write prepares its own ballot
@@ -140,11 +146,13 @@ struct CoordinatorCounters {
   std::uint64_t fast_writes = 0;    // applied in one round
   std::uint64_t shared_writes = 0;  // answered by a round of another write of their key
   std::uint64_t paced_writes = 0;   // that waited for room for their values
+  std::uint64_t paced_cold = 0;     // operations that waited for room at this node's device
   std::uint64_t prepares = 0;
   std::uint64_t read_rounds = 0;
-  std::uint64_t wider_reads = 0;     // that asked more than a majority in the end
-  std::uint64_t wider_writes = 0;    // whose first majority took too long
-  std::uint64_t range_promises = 0;  // acquired
+  std::uint64_t wider_reads = 0;      // that asked more than a majority in the end
+  std::uint64_t hedges_withheld = 0;  // times that a late read did not, for want of budget
+  std::uint64_t wider_writes = 0;     // whose first majority took too long
+  std::uint64_t range_promises = 0;   // acquired
   std::uint64_t range_promises_lost = 0;
   std::uint64_t unknown = 0;
   std::uint64_t replies_dropped = 0;  // no room for the value: the operation ended
@@ -213,9 +221,14 @@ class Coordinator final : private BallotSource {
   std::size_t operation_bytes() const noexcept { return operation_bytes_; }
   /// Of those: operations that wait until another one of their key is over.
   std::size_t waiting_for_turn() const noexcept { return waiting_for_turn_; }
-  /// Of those: writes that wait until the values of others have reached the replicas.
+  /// Of those: that wait until the values of others have reached the replicas, or their keys have
+  /// been read.
   std::size_t waiting_for_room() const noexcept {
-    return small_values_.waiting() + large_values_.waiting();
+    return small_values_.waiting() + large_values_.waiting() + device_.waiting();
+  }
+  /// Of those in flight: that wait for this node's device, or for room there.
+  std::size_t waiting_for_device() const noexcept {
+    return device_.waiting() + device_.used() / cold_bytes;
   }
   /// Of those, async writes that have been answered.
   std::size_t answered_early() const noexcept { return answered_early_; }
@@ -234,6 +247,9 @@ class Coordinator final : private BallotSource {
   void check_invariants() const;
 
  private:
+  /// What an operation takes of the room at the device: 64 fit at first, and never fewer than 16.
+  static constexpr std::size_t cold_bytes = flowcontrol::DelayLimit::bytes_first / 64;
+
   struct Running {
     Running(Coordinator& self, OperationRequest&& request, HomeRange& home_of_key,
             MonotonicTime ends)
@@ -244,6 +260,9 @@ class Coordinator final : private BallotSource {
     std::size_t value_bytes() const noexcept { return operation.request().value.size(); }
 
     enum class Room : std::uint8_t { none, awaited, held };
+    bool awaits_room() const noexcept {
+      return value_room == Room::awaited || device_room == Room::awaited;
+    }
 
     Operation operation;
     HomeRange& home;  // of its key; ranges stay where they are
@@ -258,7 +277,8 @@ class Coordinator final : private BallotSource {
     std::uint32_t step = 0;
     NameHash in_turns = {};  // of its key, once it has asked for the turn
     bool is_in_line = false;
-    Room room = Room::none;  // for its value
+    Room value_room = Room::none;
+    Room device_room = Room::none;
     std::uint8_t overtaken_in_vain = 0;
     std::uint64_t number = 0;    // of a write in a line: it was the so-manyth that was started here
     std::unique_ptr<Line> line;  // behind it, if it has the turn; mostly none
@@ -286,6 +306,7 @@ class Coordinator final : private BallotSource {
   std::uint64_t unix_time_ms() const override { return environment_.unix_time_ms(); }
 
   void run_ready(MonotonicTime now);
+  void run_get(OperationHandle handle, Running& running, MonotonicTime now);
   void run_write(OperationHandle handle, Running& running, MonotonicTime now);
   Step first_step_at_home(Operation& operation, const HomeRange& home);
   /// Rule 9: the home's last chosen write of the key, or null if that takes a read.
@@ -346,9 +367,14 @@ class Coordinator final : private BallotSource {
   void end_in_line(std::list<OperationHandle>& part, ErrorCode error, const Record& record,
                    MonotonicTime now);
 
-  flowcontrol::PacedWindow& room_for(const Running& running) noexcept;
+  flowcontrol::PacedWindow& room_for_value(const Running& running) noexcept;
+  bool is_cold(const OperationRequest& request) const;
   /// False: it waits.
+  bool ask_for_device(OperationHandle handle, Running& running, MonotonicTime now);
+  /// The same for all that a write needs.
   bool ask_for_room(OperationHandle handle, Running& running, MonotonicTime now);
+  void wait_for_room(OperationHandle handle, Running& running, MonotonicTime now);
+  void leave_device(OperationHandle handle, Running& running, bool is_read, MonotonicTime now);
   void leave_room(OperationHandle handle, Running& running, bool is_chosen, MonotonicTime now);
   /// False if there is none.
   bool run_next_with_room(MonotonicTime now);
@@ -391,6 +417,7 @@ class Coordinator final : private BallotSource {
                                          options_.step_timeout / 2};
   flowcontrol::PacedWindow large_values_{options_.large_values_bytes_max,
                                          options_.step_timeout / 2};
+  flowcontrol::PacedWindow device_{options_.cold_operations_max * cold_bytes, options_.cold_target};
   Latecomers latecomers_;
   HedgeBudget hedges_;
   Absences absences_;  // kept only from when a majority is missed

@@ -42,6 +42,7 @@ void Coordinator::end_patience(OperationHandle handle, Running& running, Monoton
   if (running.round.kind == Step::Kind::read && are_awaited_busy(running, now)) {
     const Duration waited = now - running.stages.last.sent;
     if (!hedges_.try_take(now)) {
+      ++counters_.hedges_withheld;
       running.due = now + std::min(std::max(waited, Patience::least), options_.patience_max);
       return watch(handle, running);
     }
@@ -53,13 +54,16 @@ void Coordinator::end_patience(OperationHandle handle, Running& running, Monoton
 
 /// Whether all that have yet to answer are answering others. A peer answers much from its memory,
 /// so a moment's silence means something; of the own replica only what it needs its disk for shows.
+/// But where devices are waited for, all of one's queue may be other nodes' reads.
 bool Coordinator::are_awaited_busy(const Running& running, MonotonicTime now) const {
   const ReplicaSet& replicas = running.operation.request().placement.replicas;
-  const Duration moment = std::min((now - running.stages.last.sent) / 2, options_.patience_max);
+  Duration own_moment = options_.patience_max;
+  Duration moment = std::min((now - running.stages.last.sent) / 2, own_moment);
+  if (environment_.is_device_bound()) moment = own_moment = options_.cold_target;
   for (std::size_t i = 0; i < replicas.count; ++i) {
     if (running.spared.test(i) || running.operation.settled(i)) continue;
     const NodeId node = replicas.nodes[i];
-    const bool is_busy = node == options_.self ? own_answered_at_ > now - options_.patience_max
+    const bool is_busy = node == options_.self ? own_answered_at_ > now - own_moment
                                                : environment_.has_progressed(node, now - moment);
     if (!is_busy) return false;
   }

@@ -341,6 +341,16 @@ TEST_F(CoordinatorHedges, AreNotCountedOnceAPeerFallsSilent) {
   EXPECT_EQ(hedges(), reads);
 }
 
+TEST_F(CoordinatorHedges, AreCountedForLongerWhereDevicesAreWaitedFor) {
+  cluster_.set_device_bound(true);
+  begin_reads(home);
+  wait(1, 2);
+  wait(90, std::nullopt);
+  EXPECT_EQ(hedges(), probes);
+  wait(70, std::nullopt);
+  EXPECT_EQ(hedges(), reads);
+}
+
 TEST_F(CoordinatorHedges, AreNotCountedOnceTheOwnDiskStalls) {
   begin_reads(2);
   wait(40, home);

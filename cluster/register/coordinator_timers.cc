@@ -40,7 +40,7 @@ void Coordinator::on_timer(OperationHandle handle, Running& running, MonotonicTi
   running.timer_at = never;
   if (running.deadline <= now) return end(handle, running.operation.expire(), now);
   if (running.due > now) return watch(handle, running);  // it was set for an earlier step
-  if (running.room == Running::Room::awaited) return refuse(handle, ErrorCode::overloaded, now);
+  if (running.awaits_room()) return refuse(handle, ErrorCode::overloaded, now);
   if (running.spared.any()) return end_patience(handle, running, now);
   if (running.is_round && is_majority_on_its_way(running, now)) {
     running.due = now + options_.step_timeout;

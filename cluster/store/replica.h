@@ -198,6 +198,7 @@ class Replica {
   const ReplicaCounters& counters() const noexcept { return counters_; }
   std::size_t cached_bytes() const noexcept { return cached_bytes_; }
   std::size_t written_names_bytes() const noexcept { return written_names_.memory_bytes(); }
+  bool is_device_bound() const noexcept { return engine_.is_device_bound(); }
   /// Requests that wait for the engine.
   std::size_t waiting() const noexcept { return loading_ + gated_.size(); }
   /// Replaces ReplicaOptions::waiting_max; who waits already is not turned away.

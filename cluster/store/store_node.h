@@ -173,6 +173,7 @@ class StoreNode final : private CoordinatorEnvironment,
   const Record* own_record(RangeToken range, ByteView key, bool wants_value) const override {
     return replica_.accepted(range, key, wants_value);
   }
+  bool is_device_bound() const override { return replica_.is_device_bound(); }
   bool reachable(NodeId node) const override;
   bool is_connected(NodeId node) const override;
   bool has_progressed(NodeId node, MonotonicTime since) const override {

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "cluster/register/acceptor.h"
@@ -70,6 +71,12 @@ class ScriptedCluster {
   }
   Coordinator& coordinator(NodeId self) { return *nodes_.at(self).coordinator; }
   void set_reachable(NodeId node, bool reachable) { unreachable_[node] = !reachable; }
+  void set_device_bound(bool is_bound) { is_device_bound_ = is_bound; }
+  /// From here on no replica has the request's key at hand.
+  OperationRequest cold(OperationRequest r) {
+    cold_keys_.emplace(r.key.packed);
+    return r;
+  }
   /// The node answers something else just now.
   void note_progress(NodeId node) { progress_[node] = now_; }
 
@@ -240,9 +247,11 @@ class ScriptedCluster {
     void finish(OperationHandle handle, OperationResult&& result) override {
       EXPECT_TRUE(cluster_.results_.emplace(handle, std::move(result)).second);
     }
-    const Record* own_record(RangeToken, ByteView, bool) const override {
-      return &cluster_.replica(self_).key.accepted;
+    const Record* own_record(RangeToken, ByteView key, bool) const override {
+      return cluster_.cold_keys_.contains(Bytes(key)) ? nullptr
+                                                      : &cluster_.replica(self_).key.accepted;
     }
+    bool is_device_bound() const override { return cluster_.is_device_bound_; }
     bool has_progressed(NodeId node, MonotonicTime since) const override {
       return cluster_.progress_.contains(node) && cluster_.progress_.at(node) > since;
     }
@@ -274,6 +283,8 @@ class ScriptedCluster {
   std::map<NodeId, Node> nodes_;
   std::map<NodeId, bool> unreachable_;
   std::map<NodeId, MonotonicTime> progress_;
+  bool is_device_bound_ = false;
+  std::set<Bytes> cold_keys_;
   std::map<NodeId, Replica> replicas_;
   std::map<OperationHandle, NodeId> owner_;
   std::map<OperationHandle, OperationResult> results_;
