@@ -115,12 +115,12 @@ struct Profile {
   /// "purge": one or two keys, removed, purged and written again all the time; "memory": nodes lose
   /// what is on their disks, again and again; "home": homes that lose their
   /// promises; "wide": five to nine nodes and every kind of fault; "busy": replicas accept without
-  /// reading; "cramped": operations wait for room; "swamped": replicas refuse; "forgetful": homes drop
-  /// their marks; "evicting": replicas keep states without values; "leaves": those go to the disk
-  /// and off it all the time, and may have many keys; "rotting": one node's records are damaged
-  /// while it uses and mends them; "twofold": records cannot be read for a while, at any node,
-  /// while another has lost its disk; "mistrusted": several replicas give up their votes, and have
-  /// lost nothing; "stranded": they have. Empty for an unknown kind.
+  /// reading; "cramped": operations wait for room; "swamped": replicas refuse; "forgetful": homes
+  /// drop their marks; "evicting": replicas keep states without values; "leaves": those go to the
+  /// disk and off it all the time, and may have many keys; "rotting": one node's records are
+  /// damaged while it uses and mends them; "twofold": records cannot be read for a while, at any
+  /// node, while another has lost its disk; "mistrusted": several replicas give up their votes, and
+  /// have lost nothing; "stranded": they have. Empty for an unknown kind.
   static std::optional<Profile> draw(std::string_view kind, Random& random);
 };
 

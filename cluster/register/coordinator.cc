@@ -175,7 +175,7 @@ void Coordinator::execute(OperationHandle handle, Running& running, Step step, M
   // The first round is over without the own replica's answer: later ones wait for other things.
   if (running.device_room == Running::Room::held && running.step > 0 &&
       step.kind != Step::Kind::wait) {
-    leave_device(handle, running, false, now);
+    leave_device(handle, running, now);
   }
   switch (step.kind) {
     case Step::Kind::finish:
@@ -349,7 +349,7 @@ void Coordinator::on_reply(NodeId from, const RequestId& id, const ReplicaReply&
   if (replica < 0) return;
   note_promise(running.home, reply.range_promise, now);
   if (running.step != id.step && !options_.bugs.has(PlantedBug::old_answers_count)) return;
-  if (from == options_.self) leave_device(id.operation, running, reply.error == ErrorCode::ok, now);
+  if (from == options_.self) leave_device(id.operation, running, now);
   take_answer(id.operation, running, static_cast<std::size_t>(replica), reply, now);
   run_ready(now);
 }

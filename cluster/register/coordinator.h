@@ -374,7 +374,7 @@ class Coordinator final : private BallotSource {
   /// The same for all that a write needs.
   bool ask_for_room(OperationHandle handle, Running& running, MonotonicTime now);
   void wait_for_room(OperationHandle handle, Running& running, MonotonicTime now);
-  void leave_device(OperationHandle handle, Running& running, bool is_read, MonotonicTime now);
+  void leave_device(OperationHandle handle, Running& running, MonotonicTime now);
   void leave_room(OperationHandle handle, Running& running, bool is_chosen, MonotonicTime now);
   /// False if there is none.
   bool run_next_with_room(MonotonicTime now);

@@ -53,7 +53,7 @@ bool Coordinator::ask_for_room(OperationHandle handle, Running& running, Monoton
     running.has_room_since = now;
     return true;
   }
-  leave_device(handle, running, false, now);
+  leave_device(handle, running, now);
   running.value_room = Running::Room::awaited;
   ++counters_.paced_writes;
   wait_for_room(handle, running, now);
@@ -66,22 +66,22 @@ void Coordinator::wait_for_room(OperationHandle handle, Running& running, Monoto
   watch(handle, running);
 }
 
-void Coordinator::leave_device(OperationHandle handle, Running& running, bool is_read,
-                               MonotonicTime now) {
+void Coordinator::leave_device(OperationHandle handle, Running& running, MonotonicTime now) {
   if (running.device_room == Running::Room::none) return;
   const Running::Room room = std::exchange(running.device_room, Running::Room::none);
   if (room == Running::Room::awaited) return device_.stop_waiting(handle);
   // Most keys may come from the engine's caches while a few others have all of the room. So a quick
-  // one makes more of it only as far as it has used it.
+  // one makes more of it only as far as it has used it. It counts whoever has answered: where
+  // other replicas stand in, this device is no limit.
   const Duration took = now - running.has_room_since;
   const double share = std::min(1.0, 2.0 * took / options_.cold_target);
-  device_.note_end(static_cast<std::uint64_t>(share * cold_bytes), took, is_read);
+  device_.note_end(static_cast<std::uint64_t>(share * cold_bytes), took, true);
   device_.leave(cold_bytes);
 }
 
 void Coordinator::leave_room(OperationHandle handle, Running& running, bool is_chosen,
                              MonotonicTime now) {
-  leave_device(handle, running, is_chosen, now);
+  leave_device(handle, running, now);
   const Running::Room room = std::exchange(running.value_room, Running::Room::none);
   if (room == Running::Room::none) return;
   flowcontrol::PacedWindow& window = room_for_value(running);

@@ -180,6 +180,17 @@ TEST_F(RoomAtTheDevice, DoesNotLetEverybodyBeginWhileTheOwnReplicaIsLate) {
   EXPECT_FALSE(cluster_.has_sent(third));
 }
 
+// Found with one slow device among quick ones: a third fewer gets.
+TEST_F(RoomAtTheDevice, GrowsWhereOtherReplicasStandIn) {
+  start(1000);
+  fill();
+  const std::size_t at_first = places();
+  cluster_.advance(50ms);
+  cluster_.exchange(begun_.front(), {2, 3});
+  fill();
+  EXPECT_EQ(places(), at_first + 1);
+}
+
 TEST_F(RoomAtTheDevice, ShrinksWithSlowAnswersThoughMostAreInstantAndGrowsWithQuickOnes) {
   start(1000);
   fill();
