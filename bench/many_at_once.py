@@ -15,7 +15,10 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import PATIENCE_S, bench_together, cluster, command_line, compare, sum_up  # noqa: E402
 
 KEYS = 10_000  # of a load without `keys`; none of them is there at first
-Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys", defaults=[0])
+# `beside`: what is told is not theirs, but what one more client gets meanwhile with the same kind of
+# load, values of 100 B and so many under way.
+Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys beside",
+                              defaults=[0, 0])
 LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 32, 500),
          Load("get", 100, 8, 2000, keys=10_000), Load("put", 10_000, 8, 500),
          Load("put", 1_000_000, 1, 16), Load("put", 1_000_000, 1, 200),
@@ -24,7 +27,9 @@ LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 3
          Load("get", 200_000, 1, 500, keys=40), Load("get", 1_000_000, 1, 200, keys=40),
          Load("ycsb-f", 16_000, 1, 50, keys=10_000), Load("ycsb-f", 1_000_000, 1, 4, keys=200),
          Load("ycsb-f", 100, 1, 50, keys=10_000), Load("ycsb-f", 100, 1, 16, keys=10),
-         Load("ycsb-a", 100, 1, 50, keys=10_000), Load("ycsb-a", 100, 1, 50, keys=1)]
+         Load("ycsb-a", 100, 1, 50, keys=10_000), Load("ycsb-a", 100, 1, 50, keys=1),
+         Load("put", 200_000, 8, 200), Load("put", 200_000, 8, 200, beside=16),
+         Load("ycsb-e", 100, 4, 500, keys=10_000), Load("ycsb-e", 100, 4, 500, keys=10_000, beside=4)]
 
 
 def measure(greyctl, load):
@@ -36,9 +41,13 @@ def measure(greyctl, load):
                             "--warm-up", "0", "--duration", "1s"],
                            stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
         workload = "put" if load.name == "overwrite" else load.name
-        return sum_up(bench_together(greyctl, reach, [
-            [*keys, "--skip-load", "--workload", workload, "--outstanding", load.outstanding,
-             "--duration", "5s", "--seed", i + 1] for i in range(load.clients)]))
+        clients = [[*keys, "--outstanding", load.outstanding]] * load.clients
+        if load.beside:
+            clients.append(["--value-bytes", 100, *keys[2:], "--outstanding", load.beside])
+        reports = bench_together(greyctl, reach, [
+            [*client, "--skip-load", "--workload", workload, "--duration", "5s", "--seed", seed]
+            for seed, client in enumerate(clients, 1)])
+        return sum_up(reports[-1:] if load.beside else reports)
 
 
 def main():
@@ -46,8 +55,9 @@ def main():
     print("| load | keys | clients x under way |" + " a second | failed |" * len(builds))
     print("|---|---:|---|" + "---:|---:|" * len(builds))
     for load in loads:
+        beside = f"{load.beside} of 100 B beside " if load.beside else ""
         print(f"| {load.name} of {load.value_bytes:,} B | {load.keys or KEYS:,} | "
-              f"{load.clients} x {load.outstanding} |",
+              f"{beside}{load.clients} x {load.outstanding} |",
               compare(measure, builds, round_count, load), "|", flush=True)
 
 

@@ -20,19 +20,23 @@ from dev_cluster import PATIENCE_S, bench_together, cluster, command_line, compa
 
 READS_PER_SECOND = 500  # of each node: so few that two processors are not the limit
 # Each of the clients has that pace. `beside`: what is told is not theirs, but what one more client
-# gets meanwhile, whose few keys are in memory.
+# gets meanwhile, which is one of the NEIGHBOURS.
 Load = collections.namedtuple("Load", "workload keys value_bytes pace slow_nodes clients beside",
-                              defaults=[3, 1, False])
+                              defaults=[3, 1, None])
 # The queues of an overload take seconds to fill, and what they turn away as long to come back.
 TIMES = ["--warm-up", "8s", "--duration", "6s"]
-BESIDE = ["--workload", "get", "--prefix", "beside/", "--keys", "100", "--outstanding", "32"]
+IN_MEMORY = ["--workload", "get", "--prefix", "beside/", "--keys", "100"]
+NEIGHBOURS = {"32 gets in memory": [*IN_MEMORY, "--outstanding", "32"],
+              "1,000 gets in memory": [*IN_MEMORY, "--outstanding", "1000"],
+              "8 gets of their keys": ["--workload", "get", "--keys", "250000", "--value-bytes",
+                                       "1000", "--outstanding", "8"]}
 # Nodes have the states of the first kind's keys in memory, and of the others' few.
 KINDS = [("get", 20_000, 16_000), ("get", 250_000, 1000), ("put", 250_000, 1000)]
 PACES = ["--outstanding 32", "--outstanding 256", "--outstanding 3000", "--rate 6000"]
 LOADS = [Load(*kind, pace) for kind in KINDS for pace in PACES]
 LOADS += [Load(*KINDS[0], pace, slow_nodes=1) for pace in PACES]  # the others can stand in
 LOADS += [Load(*kind, PACES[2], clients=4, beside=beside)
-          for kind in KINDS[1:] for beside in (False, True)]
+          for kind in KINDS[1:] for beside in (None, *NEIGHBOURS)]
 
 
 def measure(far_device, greyctl, load):
@@ -43,7 +47,7 @@ def measure(far_device, greyctl, load):
         with cluster(greyctl, f"{directory}/cluster", [], within) as reach:
             bench = ["--workload", load.workload, "--keys", load.keys,
                      "--value-bytes", load.value_bytes]
-            for keys in [bench] + [BESIDE] * load.beside:
+            for keys in [bench] + [IN_MEMORY] * bool(load.beside):
                 bench_together(greyctl, reach, [[*keys, "--warm-up", "0", "--duration", "10ms"]])
             subprocess.run([greyctl, *reach, "repair", "status", "--wait", f"{PATIENCE_S}s"],
                            capture_output=True, timeout=2 * PATIENCE_S, check=True)
@@ -52,7 +56,8 @@ def measure(far_device, greyctl, load):
             assert len(flags) == 3
             for flag in flags[:load.slow_nodes]:
                 flag.touch()
-            clients = [[*bench, *load.pace.split()]] * load.clients + [BESIDE] * load.beside
+            clients = [[*bench, *load.pace.split()]] * load.clients
+            clients += [NEIGHBOURS[load.beside]] if load.beside else []
             reports = bench_together(greyctl, reach, [
                 [*client, "--skip-load", "--seed", seed, *TIMES]
                 for seed, client in enumerate(clients, 2)])
@@ -70,8 +75,9 @@ def main():
     print("|---:|---|---:|---:|---|" + "---:|---:|" * len(builds))
     for load in loads:
         cells = compare(functools.partial(measure, far_device), builds, round_count, load)
+        beside = f"{load.beside} beside " if load.beside else ""
         print(f"| {load.slow_nodes} | {load.workload} | {load.keys:,} | "
-              f"{load.value_bytes / 1000:g} | {'beside ' * load.beside}{load.clients} x "
+              f"{load.value_bytes / 1000:g} | {beside}{load.clients} x "
               f"`{load.pace}` | {cells} |", flush=True)
 
 

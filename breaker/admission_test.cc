@@ -183,7 +183,7 @@ TEST(Admission, WhoIsRefusedComesBackLaterTheMoreThereIs) {
 class Machine {
  public:
   struct Unit {
-    std::uint64_t flow;
+    flowcontrol::FlowId flow;
     MonotonicTime arrived, deadline, wait_until;
   };
   struct Ends {
@@ -195,7 +195,7 @@ class Machine {
       : cost_(static_cast<std::int64_t>(1e9 / per_second)), with_admission_(with_admission) {}
 
   /// `rate` units a second of flow `flow` until `end`.
-  void offer(std::uint64_t flow, double rate, MonotonicTime end) {
+  void offer(flowcontrol::FlowId flow, double rate, MonotonicTime end) {
     const Duration gap(static_cast<std::int64_t>(-std::log(1 - random_.unit()) * 1e9 / rate));
     const MonotonicTime at = now_ + gap;
     if (at >= end) return;
@@ -204,7 +204,7 @@ class Machine {
       offer(flow, rate, end);
     });
   }
-  void burst(std::uint64_t flow, int units) {
+  void burst(flowcontrol::FlowId flow, int units) {
     for (int i = 0; i < units; ++i) arrive(flow);
   }
   void run_until(MonotonicTime end) {
@@ -219,7 +219,7 @@ class Machine {
     now_ = end;
   }
   void start_counting() { ends_.clear(); }
-  Ends& ends(std::uint64_t flow) { return ends_[flow]; }
+  Ends& ends(flowcontrol::FlowId flow) { return ends_[flow]; }
   std::uint64_t in_time() {
     std::uint64_t sum = 0;
     for (const auto& [flow, ends] : ends_) sum += ends.in_time;
@@ -231,7 +231,7 @@ class Machine {
  private:
   static constexpr Duration deadline = 500ms;
 
-  void arrive(std::uint64_t flow) {
+  void arrive(flowcontrol::FlowId flow) {
     ++ends_[flow].offered;
     const Unit unit{flow, now_, now_ + deadline, never};
     const QueueView view{queue_.size(), 0, queue_.flows(), queue_.waiting(flow)};
@@ -242,10 +242,11 @@ class Machine {
     if (verdict != Verdict::wait) return refuse(unit);
     Unit waiting = unit;
     waiting.wait_until = admission_.may_wait_until(WorkKind::write, now_);
-    queue_.push(flow, std::move(waiting));
+    queue_.push(flow, queued_.size());
+    queued_.push_back(waiting);
     if (!admission_.must_displace(queue_.size(), 0)) return;
     admission_.displaced();
-    refuse(*queue_.take_from_one_longer_than(flow));
+    refuse(queued_[*queue_.take_from_one_longer_than(flow)]);
   }
   void begin(const Unit& unit) {
     admission_.started();
@@ -259,7 +260,7 @@ class Machine {
   }
   void pump() {
     while (!queue_.empty() && admission_.has_room(0)) {
-      const Unit unit = *queue_.pop();
+      const Unit unit = queued_[*queue_.pop()];
       const Verdict verdict = admission_.on_turn(WorkKind::write, unit.arrived, unit.wait_until,
                                                  unit.deadline, false, now_);
       verdict == Verdict::start ? begin(unit) : refuse(unit);
@@ -275,9 +276,10 @@ class Machine {
   bool with_admission_;
   Random random_{7};
   Admission admission_{{}, Random(8)};
-  flowcontrol::FairQueue<Unit> queue_;
+  flowcontrol::FairQueue queue_;
+  std::vector<Unit> queued_;  // all that ever waited, by number
   std::multimap<MonotonicTime, std::function<void()>> events_;
-  std::map<std::uint64_t, Ends> ends_;
+  std::map<flowcontrol::FlowId, Ends> ends_;
   MonotonicTime now_ = start_of_time;
   MonotonicTime free_at_{};
 };
@@ -286,7 +288,7 @@ class Machine {
 // seconds, after two seconds to settle.
 std::uint64_t goodput(double load, bool with_admission) {
   Machine machine(5000, with_admission);
-  for (std::uint64_t flow = 1; flow <= 20; ++flow) {
+  for (flowcontrol::FlowId flow = 1; flow <= 20; ++flow) {
     machine.offer(flow, load * 5000 / 20, start_of_time + 7s);
   }
   machine.run_until(start_of_time + 2s);
@@ -333,11 +335,12 @@ TEST(AdmissionUnderLoad, RecoversWithinATargetOrTwoOfTheLoadsEnd) {
 TEST(AdmissionUnderLoad, AFloodOfOneDoesNotStarveAnother) {
   Machine machine(5000, true);
   machine.offer(1, 50'000, start_of_time + 5s);
-  for (std::uint64_t flow = 2; flow <= 5; ++flow) machine.offer(flow, 100, start_of_time + 5s);
+  for (flowcontrol::FlowId flow = 2; flow <= 5; ++flow)
+    machine.offer(flow, 100, start_of_time + 5s);
   machine.run_until(start_of_time + 1s);
   machine.start_counting();
   machine.run_until(start_of_time + 6s);
-  for (std::uint64_t flow = 2; flow <= 5; ++flow) {
+  for (flowcontrol::FlowId flow = 2; flow <= 5; ++flow) {
     const Machine::Ends& ends = machine.ends(flow);
     EXPECT_GE(ends.in_time, ends.offered * 97 / 100) << "flow " << flow;
   }

@@ -1,102 +1,66 @@
-// What waits, fairly between those who bring it: each flow (a connection, say) is first come, first
-// served, and the flows take turns, so that one that brings a thousand units delays one that brings
-// a single unit by one unit. The queue is bounded by its owner: when it is full, the flow that has
-// most in it gives way (J. Nagle, "On Packet Switches with Infinite Storage", RFC 970; the longest
-// queue as the victim: B. Suter et al., 1999). A unit costs O(1), choosing a victim O(flows).
+// The order of what waits, fair between those who bring it. Each flow (a client, say) has its
+// oldest piece next, and the flows take turns so that all get as much, by the pieces' costs: one
+// that brings a thousand delays one that brings a single piece by no more than that costs itself,
+// and one piece. Nothing is saved up by a flow that has nothing waiting (S. J. Golestani, "A
+// Self-Clocked Fair Queueing Scheme for Broadband Applications", INFOCOM, 1994). The queue is
+// bounded by its owner: when it is full, the flow that has most in it gives way (B. Suter et al.,
+// "Buffer Management Schemes for Supporting TCP in Gigabit Routers with Per-Flow Queueing", 1999).
 //
-// The order depends on nothing but the calls. Not thread-safe.
+// Pieces are known by numbers, lower for older ones; the owner keeps what they stand for. A piece
+// takes O(log n), choosing a victim O(flows). The order depends on nothing but the calls.
+//
+// A value; allocates only for what waits. Not thread-safe.
 #pragma once
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
-#include <list>
+#include <map>
 #include <optional>
-#include <unordered_map>
 #include <utility>
 
 namespace grey::flowcontrol {
 
-template <typename Unit>
+using FlowId = std::uint32_t;
+
 class FairQueue {
  public:
-  using FlowId = std::uint64_t;
+  /// The number does not wait yet. All costs of one queue are in one unit.
+  void push(FlowId flow, std::uint64_t number, std::uint64_t cost = 1);
+  /// Takes the piece whose turn it is.
+  std::optional<std::uint64_t> pop();
+  /// The piece waits no more, if it did. That costs its flow nothing.
+  void erase(FlowId flow, std::uint64_t number) noexcept;
+  /// Takes the newest piece of the flow with most of them, if that has more than `flow` has.
+  std::optional<std::uint64_t> take_from_one_longer_than(FlowId flow) noexcept;
 
-  void push(FlowId flow, Unit&& unit) {
-    const auto [place, is_new] = places_.try_emplace(flow);
-    if (is_new) place->second = turns_.insert(turns_.end(), {flow, {}});
-    place->second->units.push_back(std::move(unit));
-    ++size_;
-  }
-  /// The next unit of the flow whose turn it is.
-  std::optional<Unit> pop() {
-    if (turns_.empty()) return std::nullopt;
-    const auto flow = turns_.begin();
-    Unit unit = std::move(flow->units.front());
-    flow->units.pop_front();
-    --size_;
-    if (flow->units.empty()) {
-      forget(flow);
-    } else {
-      turns_.splice(turns_.end(), turns_, flow);
-    }
-    return unit;
-  }
-  /// The newest unit of the flow with most of them, if that has more than `flow` has.
-  std::optional<Unit> take_from_one_longer_than(FlowId flow) {
-    auto longest = turns_.end();
-    std::size_t most = waiting(flow);
-    for (auto it = turns_.begin(); it != turns_.end(); ++it) {
-      if (it->units.size() <= most) continue;
-      most = it->units.size();
-      longest = it;
-    }
-    if (longest == turns_.end()) return std::nullopt;
-    Unit unit = std::move(longest->units.back());
-    longest->units.pop_back();
-    --size_;
-    if (longest->units.empty()) forget(longest);
-    return unit;
-  }
-  /// Takes out, oldest first within each flow, whatever `is_over` says of.
-  template <typename Predicate, typename Sink>
-  void take_if(Predicate is_over, Sink sink) {
-    std::deque<Unit> over;
-    for (auto flow = turns_.begin(); flow != turns_.end();) {
-      const auto here = flow++;
-      if (std::ranges::none_of(here->units, is_over)) continue;
-      std::deque<Unit> left;
-      for (Unit& unit : here->units) (is_over(unit) ? over : left).push_back(std::move(unit));
-      size_ -= here->units.size() - left.size();
-      here->units = std::move(left);
-      if (here->units.empty()) forget(here);
-    }
-    for (Unit& unit : over) sink(std::move(unit));
-  }
-
+  /// Whether all that waits is of this flow, and younger.
+  bool is_behind(FlowId flow, std::uint64_t number) const noexcept;
+  bool contains(FlowId flow, std::uint64_t number) const noexcept;
   std::size_t size() const noexcept { return size_; }
   bool empty() const noexcept { return size_ == 0; }
-  std::size_t flows() const noexcept { return turns_.size(); }
-  std::size_t waiting(FlowId flow) const noexcept {
-    const auto found = places_.find(flow);
-    return found == places_.end() ? 0 : found->second->units.size();
-  }
+  std::size_t flows() const noexcept { return flows_.size(); }
+  std::size_t waiting(FlowId flow) const noexcept;
+
+  /// What must hold between any two calls; aborts if it does not. Linear in the flows.
+  void check_invariants() const noexcept;
 
  private:
+  /// When a flow's next piece will have been paid for, in costs; then who came to that first.
+  using Turn = std::pair<std::uint64_t, std::uint64_t>;
   struct Flow {
-    FlowId id;
-    std::deque<Unit> units;  // never empty between calls
+    std::map<std::uint64_t, std::uint64_t> costs;  // by number; never empty between calls
+    std::uint64_t paid_from = 0;
+    Turn turn = {};
   };
-  using Turns = std::list<Flow>;
+  using Flows = std::map<FlowId, Flow>;
 
-  void forget(typename Turns::iterator flow) {
-    places_.erase(flow->id);
-    turns_.erase(flow);
-  }
+  /// After a change of the flow's pieces.
+  void reschedule(Flows::iterator flow, std::uint64_t ticket) noexcept;
 
-  Turns turns_;  // whose turn comes next, first
-  std::unordered_map<FlowId, typename Turns::iterator> places_;
   std::size_t size_ = 0;
+  std::uint64_t clock_ = 0;  // what a flow that has always waited has had, in costs
+  std::uint64_t tickets_ = 0;
+  Flows flows_;
+  std::map<Turn, FlowId> turns_;
 };
 
 }  // namespace grey::flowcontrol

@@ -1,4 +1,4 @@
-// So much work is under way at a time; the rest waits, and the oldest is next. Work that is begun
+// So much work is under way at a time; the rest waits, fairly (fair_queue.h). Work that is begun
 // all at once shares what carries it and ends all at once, too late; one after the other it takes
 // no longer in all, and each piece is quick (ADR 0042).
 //
@@ -9,9 +9,9 @@
 #pragma once
 #include <cstdint>
 #include <optional>
-#include <set>
 
 #include "base/check.h"
+#include "flowcontrol/fair_queue.h"
 
 namespace grey::flowcontrol {
 
@@ -21,9 +21,9 @@ class WorkWindow {
   explicit WorkWindow(std::uint64_t limit) : limit_(limit) {}
 
   /// True: it is under way until leave(). False: it waits until take_next() or stop_waiting().
-  bool enter_or_wait(std::uint64_t number, std::uint64_t cost) {
-    if (is_full() || (!waiting_.empty() && *waiting_.begin() < number)) {
-      waiting_.insert(number);
+  bool enter_or_wait(std::uint64_t number, std::uint64_t cost, FlowId flow = 0) {
+    if (is_full() || !(waiting_.empty() || number == taken_ || waiting_.is_behind(flow, number))) {
+      waiting_.push(flow, number, cost);
       return false;
     }
     used_ += cost;
@@ -33,11 +33,13 @@ class WorkWindow {
     GREY_CHECK(cost <= used_);
     used_ -= cost;
   }
-  void stop_waiting(std::uint64_t number) noexcept { waiting_.erase(number); }
-  /// The oldest that waits, if it could enter now. It waits no more, and need not enter.
+  void stop_waiting(std::uint64_t number, FlowId flow = 0) noexcept {
+    waiting_.erase(flow, number);
+  }
+  /// The one whose turn it is, if it could enter now. It waits no more, and need not enter.
   std::optional<std::uint64_t> take_next() noexcept {
     if (waiting_.empty() || is_full()) return std::nullopt;
-    return waiting_.extract(waiting_.begin()).value();
+    return taken_ = waiting_.pop();
   }
 
   void set_limit(std::uint64_t limit) noexcept { limit_ = limit; }
@@ -48,7 +50,8 @@ class WorkWindow {
  private:
   std::uint64_t limit_;
   std::uint64_t used_ = 0;
-  std::set<std::uint64_t> waiting_;
+  FairQueue waiting_;
+  std::optional<std::uint64_t> taken_;  // last: it may enter though others wait
 };
 
 }  // namespace grey::flowcontrol

@@ -31,5 +31,17 @@ TEST(WorkWindow, OnlyAnOlderPieceGoesBeforeThoseThatWait) {
   EXPECT_EQ(window.take_next(), 4u);
 }
 
+TEST(WorkWindow, NotEvenAnOlderPieceGoesBeforeAnotherFlowUnlessItWasTaken) {
+  WorkWindow window(1);
+  ASSERT_TRUE(window.enter_or_wait(1, 1, 7));
+  ASSERT_FALSE(window.enter_or_wait(9, 1, 8));
+  window.leave(1);
+  EXPECT_FALSE(window.enter_or_wait(2, 1, 7));
+  EXPECT_EQ(window.take_next(), 9u);
+  EXPECT_TRUE(window.enter_or_wait(9, 1, 8));
+  window.stop_waiting(2, 7);
+  EXPECT_EQ(window.waiting(), 0u);
+}
+
 }  // namespace
 }  // namespace grey::flowcontrol

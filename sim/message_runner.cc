@@ -78,6 +78,7 @@ OperationRequest MessageRunner::request_of(const HistoryEvent& event) {
   OperationRequest request;
   request.key = key_name(event.key);
   request.id = operation_of(value_number(client_, event.sequence));
+  request.flow = client_;
   request.window.epoch = ring_.topology().epoch;
   if (random_.chance(0.7)) request.window.low = shared_.home[event.key];
   request.window.round_high = shared_.round_seen + random_.between(1, 64);

@@ -1,9 +1,12 @@
 #include "cluster/node/admission_gate.h"
 
 #include <bit>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "base/check.h"
+#include "cluster/node/client_flow.h"
 
 namespace grey::cluster {
 
@@ -14,12 +17,6 @@ namespace {
 // How often what waits is looked through for what has waited too long, should nothing be finished
 // meanwhile.
 constexpr Duration sweep_interval = std::chrono::milliseconds(10);
-
-// A client is a flow of its own, however many connections it has.
-std::uint64_t flow_of(const rpc::IncomingRequest& request) {
-  const ClientId& client = request.peer->hello.client_id;
-  return client.high ^ client.low;
-}
 
 std::string_view why(breaker::Verdict verdict) {
   switch (verdict) {
@@ -80,6 +77,7 @@ void AdmissionGate::close() {
   executor_->cancel(std::exchange(sweep_timer_, 0));
   executor_ = nullptr;
   queue_ = {};
+  waiting_.clear();
   queued_bytes_ = 0;
 }
 
@@ -138,22 +136,27 @@ void AdmissionGate::refuse(breaker::Verdict verdict, rpc::Responder& responder) 
 void AdmissionGate::keep_waiting(WorkKind kind, const rpc::IncomingRequest& request,
                                  rpc::Responder responder) {
   const MonotonicTime now = executor_->now();
-  const std::uint64_t flow = flow_of(request);
+  const flowcontrol::FlowId flow = flow_of(request);
   OwnedRequest owned(request);
   queued_bytes_ += owned.size_bytes();
-  queue_.push(flow, {kind, std::move(owned), std::move(responder), now,
-                     admission_.may_wait_until(kind, now)});
+  queue_.push(flow, next_number_);
+  waiting_.emplace_hint(waiting_.end(), next_number_++,
+                        Waiting{kind, flow, std::move(owned), std::move(responder), now,
+                                admission_.may_wait_until(kind, now)});
   while (admission_.must_displace(queue_.size(), queued_bytes_)) {
-    std::optional<Waiting> victim = account(queue_.take_from_one_longer_than(flow));
+    const std::optional<std::uint64_t> victim = queue_.take_from_one_longer_than(flow);
     if (!victim) break;
     admission_.displaced();
-    refuse(breaker::Verdict::refuse_full, victim->responder);
+    Waiting displaced = take(*victim);
+    refuse(breaker::Verdict::refuse_full, displaced.responder);
   }
   if (sweep_timer_ == 0) sweep();
 }
 
-std::optional<AdmissionGate::Waiting> AdmissionGate::account(std::optional<Waiting> taken) {
-  if (taken) queued_bytes_ -= taken->request.size_bytes();
+// One that has left the queue.
+AdmissionGate::Waiting AdmissionGate::take(std::uint64_t number) {
+  Waiting taken = std::move(waiting_.extract(number).mapped());
+  queued_bytes_ -= taken.request.size_bytes();
   return taken;
 }
 
@@ -168,7 +171,7 @@ void AdmissionGate::take_turn(Waiting waiting) {
 void AdmissionGate::pump() {
   pump_posted_ = false;
   while (executor_ != nullptr && !queue_.empty() && admission_.has_room(parked())) {
-    take_turn(*account(queue_.pop()));
+    take_turn(take(*queue_.pop()));
   }
   if (executor_ != nullptr && queue_.empty()) admission_.queue_is_empty(executor_->now());
 }
@@ -186,14 +189,14 @@ void AdmissionGate::post_pump() {
 void AdmissionGate::sweep() {
   sweep_timer_ = 0;
   const MonotonicTime now = executor_->now();
-  queue_.take_if(
-      [now](const Waiting& w) {
-        return w.wait_until <= now || w.request.deadline() <= now || w.responder.is_cancelled();
-      },
-      [this](Waiting over) {
-        queued_bytes_ -= over.request.size_bytes();
-        take_turn(std::move(over));
-      });
+  std::vector<Waiting> over;
+  for (auto next = waiting_.begin(); next != waiting_.end();) {
+    const auto& [number, w] = *next++;
+    if (w.wait_until > now && w.request.deadline() > now && !w.responder.is_cancelled()) continue;
+    queue_.erase(w.flow, number);
+    over.push_back(take(number));
+  }
+  for (Waiting& each : over) take_turn(std::move(each));
   pump();
   if (executor_ == nullptr || queue_.empty()) return;
   sweep_timer_ = executor_->schedule_after(sweep_interval, [gate = weak_from_this()] {
@@ -203,6 +206,8 @@ void AdmissionGate::sweep() {
 
 void AdmissionGate::check_invariants() const {
   admission_.check_invariants();
+  queue_.check_invariants();
+  GREY_CHECK(queue_.size() == waiting_.size());
   GREY_CHECK(!queue_.empty() || queued_bytes_ == 0);
   GREY_CHECK(queue_.empty() || sweep_timer_ != 0);
 }

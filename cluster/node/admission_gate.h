@@ -10,8 +10,8 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
-#include <optional>
 
 #include "breaker/admission.h"
 #include "cluster/node/owned_request.h"
@@ -50,6 +50,7 @@ class AdmissionGate final : public rpc::AnswerObserver,
  private:
   struct Waiting {
     breaker::WorkKind kind;
+    flowcontrol::FlowId flow;
     OwnedRequest request;
     rpc::Responder responder;
     MonotonicTime arrived, wait_until;
@@ -67,13 +68,15 @@ class AdmissionGate final : public rpc::AnswerObserver,
   void pump();
   void post_pump();
   void sweep();
-  std::optional<Waiting> account(std::optional<Waiting> taken);
+  Waiting take(std::uint64_t number);
 
   transport::Executor* executor_;  // null: closed
   breaker::Admission admission_;
   Handler handler_;
   Parked parked_;
-  flowcontrol::FairQueue<Waiting> queue_;
+  flowcontrol::FairQueue queue_;
+  std::map<std::uint64_t, Waiting> waiting_;  // by their numbers in it
+  std::uint64_t next_number_ = 0;
   std::uint64_t queued_bytes_ = 0;
   bool pump_posted_ = false;
   transport::TimerId sweep_timer_ = 0;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/node/client_answers.h"
+#include "cluster/node/client_flow.h"
 #include "cluster/node/encoded_answer.h"
 #include "cluster/ring/token.h"
 
@@ -122,6 +123,7 @@ void ClientService::on_request(const rpc::IncomingRequest& request, rpc::Respond
     (void)responder.refuse(error);
     return;
   }
+  operation.flow = flow_of(request);
   operation.key.assign(request.tenant, key, token_of(request.tenant, key));
   shared_->askers.emplace(begun_ + arrived_.size(), std::move(responder), operation.kind,
                           operation.wants_value, request.reply_bytes_max, executor_.now(),

@@ -1,4 +1,4 @@
-// Whole nodes, in simulated time, with more to read than their devices can (ADR 0058).
+// Whole nodes, in simulated time, with more to read than their devices can (ADR 0058, 0059).
 #include <gtest/gtest.h>
 
 #include <deque>
@@ -15,31 +15,29 @@ class DeviceOverload : public ::testing::Test {
  protected:
   static constexpr Duration read_interval = 2ms;
   static constexpr Duration timeout = 1s;  // of a client's first attempt
-  static constexpr Duration measured = 3s;
+  static constexpr Duration measured = 6s;
 
   void SetUp() override {
     ASSERT_TRUE(w.start());
     for (NodeId node = 1; node <= 3; ++node) clients_.push_back(w.client_of(node));
-    protocol::SessionConfig session = w.client_session();
-    session.client_id = {9, 0};
-    neighbour_ = w.connect(60, 1, session);
+    neighbour_ = w.other_client_of(1);
     w.put(*neighbour_, "at hand", nullptr);
     ASSERT_TRUE(w.run_until_ended());
     w.world.run_for(1s);
     for (const auto& process : w.processes) process->disk().options().read_interval = read_interval;
   }
 
-  /// Each node is asked for a new key in every half of a read's time. The neighbour asks as often
-  /// for its key, and waits for 20 ms. What is asked in the first three seconds is in no result.
+  /// Each node is asked for a new key in every half of a read's time, from the first moment. The
+  /// neighbour asks as often for its key, and waits for 20 ms; and for a new key once in fifty
+  /// times, for which it waits as long as the others.
   template <typename Ask>
   void offer(const Ask& ask) {
-    const MonotonicTime begin = w.world.now() + 3s;
-    for (int key = 0; w.world.now() < begin + measured; w.world.run_for(read_interval / 2)) {
-      const bool counts = w.world.now() >= begin;
-      for (const auto& client : clients_) {
-        ask(*client, std::to_string(++key), counts ? &cold_.emplace_back() : nullptr);
-      }
-      w.get(*neighbour_, "at hand", counts ? &at_hand_.emplace_back() : nullptr, 20ms);
+    const MonotonicTime end = w.world.now() + measured;
+    for (int key = 0; w.world.now() < end; w.world.run_for(read_interval / 2)) {
+      for (const auto& client : clients_)
+        ask(*client, std::to_string(++key), &cold_.emplace_back());
+      w.get(*neighbour_, "at hand", &at_hand_.emplace_back(), 20ms);
+      if (at_hand_.size() % 50 == 0) ask(*neighbour_, std::to_string(++key), &few_.emplace_back());
     }
     ASSERT_TRUE(w.run_until_ended());
     for (const auto& process : w.processes) process->check_invariants();
@@ -52,12 +50,13 @@ class DeviceOverload : public ::testing::Test {
     EXPECT_EQ(done_count + std::ranges::count(cold_, ErrorCode::overloaded, &Ended::code),
               std::ssize(cold_));
     EXPECT_EQ(std::ranges::count(at_hand_, ErrorCode::ok, &Ended::code), std::ssize(at_hand_));
+    EXPECT_EQ(std::ranges::count(few_, done, &Ended::code), std::ssize(few_));
   }
 
   testing::NodeWorld w{1, {.is_device_bound = true}};
   std::vector<std::unique_ptr<rpc::Channel>> clients_;
   std::unique_ptr<rpc::Channel> neighbour_;
-  std::deque<Ended> cold_, at_hand_;
+  std::deque<Ended> cold_, at_hand_, few_;
 };
 
 TEST_F(DeviceOverload, OfGetsKeepsThePeakAndHoldsUpNoKeyAtHand) {

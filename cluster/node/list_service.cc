@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "cluster/listing/scan_messages.h"
+#include "cluster/node/client_flow.h"
 #include "cluster/node/encoded_answer.h"
 #include "cluster/node/peer_messages.h"
 #include "cluster/node/retry_after.h"
@@ -39,7 +40,7 @@ ListService::~ListService() { shut_down(); }
 
 void ListService::shut_down() {
   alive_.reset();
-  waiting_.clear();
+  waiting_ = {};
   auto dropped = std::exchange(running_, {});
   for (auto& [id, running] : dropped) executor_.cancel(running.timer);
 }
@@ -61,9 +62,8 @@ void ListService::on_request(const rpc::IncomingRequest& request, rpc::Responder
   // While it waits it keeps its prefix and its place, beside what any request may.
   flowcontrol::Reservation memory(budget_, Pool::state, request.body.size(),
                                   budget_.limit(Pool::state) / 4);
-  if (!alive_ || !memory.is_held() || waiting_.size() >= limits_.waiting_max) {
-    return refuse(responder);
-  }
+  if (!alive_ || !memory.is_held()) return refuse(responder);
+  const flowcontrol::FlowId flow = flow_of(request);
   ListingRequest page;
   page.tenant = Bytes(request.tenant);
   page.prefix = Bytes(list.prefix);
@@ -78,12 +78,16 @@ void ListService::on_request(const rpc::IncomingRequest& request, rpc::Responder
   Running& running = running_[id];
   running.memory = std::move(memory);
   running.responder = std::move(responder);
+  running.flow = flow;
   running.began = executor_.now();
   running.listing = std::make_unique<Listing>(id, std::move(page), store_.ring(), sets_, limits_,
                                               static_cast<ListingEnvironment&>(*this), counters_);
-  waiting_.insert(id);
+  waiting_.push(flow, id);
   start_waiting();
-  if (!waiting_.contains(id)) return;
+  if (waiting_.size() > limits_.waiting_max) {
+    turn_away(waiting_.take_from_one_longer_than(flow).value_or(id));
+  }
+  if (!waiting_.contains(flow, id)) return;
   // Its client should have time left to ask another node.
   const Duration wait = std::min(limits_.wait_max, (request.deadline - running.began) / 2);
   running.timer = executor_.schedule_at(running.began + wait, [this, id] {
@@ -101,16 +105,15 @@ void ListService::refuse(rpc::Responder& responder) {
 
 void ListService::start_waiting() {
   while (!waiting_.empty() && under_way() < limits_.listings_max) {
-    const std::uint64_t id = *waiting_.begin();
     // Half is left to other work.
     flowcontrol::Reservation memory(budget_, Pool::state, limits_.listing_bytes(),
                                     budget_.limit(Pool::state) / 2);
     if (memory.is_held()) {
-      waiting_.erase(id);
+      const std::uint64_t id = *waiting_.pop();
       running_.at(id).memory = std::move(memory);
       pass_on(id, [](Listing& listing) { return listing.start(); });
     } else if (under_way() == 0) {
-      turn_away(id);  // other work has the memory, and will not tell when it is free
+      turn_away(*waiting_.pop());  // other work has the memory, and will not tell when it is free
     } else {
       return;
     }
@@ -118,8 +121,8 @@ void ListService::start_waiting() {
 }
 
 void ListService::turn_away(std::uint64_t listing) {
-  waiting_.erase(listing);
   auto node = running_.extract(listing);
+  waiting_.erase(node.mapped().flow, listing);
   executor_.cancel(node.mapped().timer);
   refuse(node.mapped().responder);
 }
@@ -255,6 +258,7 @@ void ListService::read(std::uint64_t listing, std::uint64_t row, ByteView tenant
                        MonotonicTime deadline) {
   OperationRequest get;
   get.kind = OperationKind::get;
+  get.flow = running_.at(listing).flow;
   get.key = KeyName::make(tenant, key, token_of(tenant, key));
   router_.submit(
       std::move(get), deadline,
@@ -276,8 +280,15 @@ void ListService::wake_at(std::uint64_t listing, MonotonicTime at) {
 void ListService::check_invariants() const {
   GREY_CHECK(under_way() <= limits_.listings_max);
   GREY_CHECK(waiting_.empty() || under_way() > 0);  // whose end starts them
-  for (const std::uint64_t id : waiting_) GREY_CHECK(running_.at(id).timer != 0);
-  for (const auto& [id, running] : running_) running.listing->check_invariants();
+  waiting_.check_invariants();
+  std::size_t waiting = 0;
+  for (const auto& [id, running] : running_) {
+    running.listing->check_invariants();
+    if (!waiting_.contains(running.flow, id)) continue;
+    GREY_CHECK(running.timer != 0);
+    ++waiting;
+  }
+  GREY_CHECK(waiting == waiting_.size());
 }
 
 }  // namespace grey::cluster

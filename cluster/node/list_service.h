@@ -1,19 +1,19 @@
 // Answers LIST: runs the listings that clients ask for, over this node's store and its links, and
-// turns what becomes of them into replies. Few run at once; others wait for a moment, in their
-// order.
+// turns what becomes of them into replies. Few run at once; others wait for a moment, and their
+// clients take turns.
 //
 // Thread-safety: loop's thread only.
 #pragma once
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 
 #include "cluster/node/listing.h"
 #include "cluster/node/operation_figures.h"
 #include "cluster/node/peer_links.h"
 #include "cluster/node/shard_router.h"
 #include "cluster/store/store_node.h"
+#include "flowcontrol/fair_queue.h"
 #include "flowcontrol/memory_budget.h"
 #include "protocol/data_messages.h"
 #include "rpc/request_handler.h"
@@ -49,6 +49,7 @@ class ListService final : private ListingEnvironment {
     flowcontrol::Reservation memory;
     std::unique_ptr<Listing> listing;
     rpc::Responder responder;
+    flowcontrol::FlowId flow = 0;
     transport::TimerId timer = 0;
     MonotonicTime began{};
   };
@@ -86,7 +87,7 @@ class ListService final : private ListingEnvironment {
   const ReplicaSets sets_;
   std::uint64_t next_id_ = 1;
   std::map<std::uint64_t, Running> running_;
-  std::set<std::uint64_t> waiting_;  // of those: not started yet
+  flowcontrol::FairQueue waiting_;  // of those: not started yet
   ListingCounters counters_;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 };

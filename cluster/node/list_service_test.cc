@@ -458,6 +458,31 @@ TEST(ListService, ListingsThatWaitKeepNoOtherWorkOut) {
   ASSERT_TRUE(w.run_until_ended());
 }
 
+TEST(ListService, AnotherClientsListingGetsIntoAFullLineAndIsNextButOne) {
+  ListWorld w;
+  ASSERT_TRUE(w.start());
+  const std::array clients = {w.client_of(1), w.client_of(1, 51)};  // of one id
+  const auto neighbour = w.other_client_of(1);
+  w.process(2).pause();
+  w.process(3).pause();
+  std::vector<Listed> out(ListingLimits().waiting_max + 100);
+  for (std::size_t i = 0; i < out.size(); ++i) w.start_list(*clients[i % 2], {}, &out[i], 5000, 2s);
+  w.world.run_for(50ms);
+  Listed listed;
+  listed.code = ErrorCode::cancelled;
+  w.start_list(*neighbour, {}, &listed, 5000, 2s);
+  w.world.run_for(50ms);
+  const ListService& lists = w.process(1).node().lists();
+  lists.check_invariants();
+  EXPECT_EQ(lists.waiting(), ListingLimits().waiting_max);
+  w.process(2).resume();
+  w.process(3).resume();
+  ASSERT_TRUE(w.world.run_until([&] { return listed.code != ErrorCode::cancelled; }, 1s));
+  EXPECT_EQ(listed.code, ErrorCode::ok);
+  EXPECT_GT(lists.waiting(), ListingLimits().waiting_max - 4 * ListingLimits().listings_max);
+  ASSERT_TRUE(w.run_until_ended());
+}
+
 TEST(ListService, ListingsThatWaitForLongAreOverloaded) {
   ListWorld w;
   ASSERT_TRUE(w.start());

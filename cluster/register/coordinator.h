@@ -258,6 +258,7 @@ class Coordinator final : private BallotSource {
           deadline(ends) {}
     ByteView name() const noexcept { return operation.request().key.packed; }
     std::size_t value_bytes() const noexcept { return operation.request().value.size(); }
+    flowcontrol::FlowId flow() const noexcept { return operation.request().flow; }
 
     enum class Room : std::uint8_t { none, awaited, held };
     bool awaits_room() const noexcept {

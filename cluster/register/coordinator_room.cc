@@ -1,5 +1,5 @@
 // Room: operations begin only as fast as what they need can be had. Who waits for it has sent
-// nothing and holds none; who has it waits for nothing but replicas.
+// nothing and holds none; who has it waits for nothing but replicas. Clients take turns (ADR 0059).
 //
 // For values (ADR 0042). With more under way than reaches the replicas, rounds would run out of
 // time or find the links full, and each would be followed by a PREPARE that fetches values and by
@@ -35,7 +35,7 @@ bool Coordinator::is_cold(const OperationRequest& request) const {
 
 bool Coordinator::ask_for_device(OperationHandle handle, Running& running, MonotonicTime now) {
   if (!is_cold(running.operation.request())) return true;
-  if (device_.enter_or_wait(handle, cold_bytes)) {
+  if (device_.enter_or_wait(handle, cold_bytes, running.flow())) {
     running.device_room = Running::Room::held;
     running.has_room_since = now;
     return true;
@@ -48,7 +48,7 @@ bool Coordinator::ask_for_device(OperationHandle handle, Running& running, Monot
 
 bool Coordinator::ask_for_room(OperationHandle handle, Running& running, MonotonicTime now) {
   if (!ask_for_device(handle, running, now)) return false;
-  if (room_for_value(running).enter_or_wait(handle, running.value_bytes())) {
+  if (room_for_value(running).enter_or_wait(handle, running.value_bytes(), running.flow())) {
     running.value_room = Running::Room::held;
     running.has_room_since = now;
     return true;
@@ -69,7 +69,7 @@ void Coordinator::wait_for_room(OperationHandle handle, Running& running, Monoto
 void Coordinator::leave_device(OperationHandle handle, Running& running, MonotonicTime now) {
   if (running.device_room == Running::Room::none) return;
   const Running::Room room = std::exchange(running.device_room, Running::Room::none);
-  if (room == Running::Room::awaited) return device_.stop_waiting(handle);
+  if (room == Running::Room::awaited) return device_.stop_waiting(handle, running.flow());
   // Most keys may come from the engine's caches while a few others have all of the room. So a quick
   // one makes more of it only as far as it has used it. It counts whoever has answered: where
   // other replicas stand in, this device is no limit.
@@ -85,7 +85,7 @@ void Coordinator::leave_room(OperationHandle handle, Running& running, bool is_c
   const Running::Room room = std::exchange(running.value_room, Running::Room::none);
   if (room == Running::Room::none) return;
   flowcontrol::PacedWindow& window = room_for_value(running);
-  if (room == Running::Room::awaited) return window.stop_waiting(handle);
+  if (room == Running::Room::awaited) return window.stop_waiting(handle, running.flow());
   window.note_end(running.value_bytes(), now - running.has_room_since, is_chosen);
   window.leave(running.value_bytes());
 }

@@ -1,7 +1,9 @@
 // Room for values, and at the device: which operations wait, for what, and how long.
 #include <gtest/gtest.h>
 
+#include <array>
 #include <deque>
+#include <utility>
 
 #include "cluster/register/testing/scripted_cluster.h"
 
@@ -24,11 +26,13 @@ class Room : public ::testing::Test {
   OperationHandle put(ByteView value, Duration time_limit = 1h, Level level = Level::majority) {
     OperationRequest request = ScriptedCluster::put(++puts_, value);
     request.level = level;
+    request.flow = flow_;
     return cluster_.start(outsider, ScriptedCluster::on_key(request, std::to_string(puts_)),
                           time_limit);
   }
 
   ScriptedCluster cluster_;
+  flowcontrol::FlowId flow_ = 1;  // of the next puts
   std::uint64_t puts_ = 0;
 };
 
@@ -38,6 +42,17 @@ TEST_F(Room, WritesBeginInOrderAsOthersEnd) {
   cluster_.run_to_end(first, {1, 2});
   EXPECT_TRUE(cluster_.has_sent(second));
   EXPECT_FALSE(cluster_.has_sent(third));
+}
+
+TEST_F(Room, ClientsTakeTurnsByTheBytesOfTheirValues) {
+  OperationHandle last = put("0123456789");
+  const std::array others = {put("0123456789"), put("0123456789")};
+  flow_ = 2;
+  for (const OperationHandle next : {put("four"), put("four"), others[0], put("four"), others[1]}) {
+    ASSERT_FALSE(cluster_.has_sent(next));
+    cluster_.run_to_end(std::exchange(last, next), {1, 2});
+    ASSERT_TRUE(cluster_.has_sent(next));
+  }
 }
 
 TEST_F(Room, NeitherSmallWritesNorGetsWaitForLargeOnes) {

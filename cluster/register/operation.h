@@ -19,6 +19,7 @@
 #include "cluster/register/operation_stages.h"
 #include "cluster/register/planted_bug.h"
 #include "cluster/register/record.h"
+#include "flowcontrol/fair_queue.h"
 
 namespace grey::cluster {
 
@@ -47,6 +48,7 @@ struct OperationRequest {
   Level level = Level::majority;
   Durability durability = Durability::synced;  // writes
   bool wants_value = true;                     // get; false: only whether there is one
+  flowcontrol::FlowId flow = 0;                // whose it is, should it have to wait for room
   std::uint64_t ttl_ms = 0;                    // put, cas: how long the value lives; 0: for ever
   std::uint64_t expires_at_ms = 0;  // put, cas: filled in by the coordinator, from its wall clock
 };

@@ -97,6 +97,12 @@ struct NodeWorld {
     EXPECT_TRUE(channel->is_connected());
     return channel;
   }
+  /// One that takes turns with those of client_of(), which all have one id.
+  std::unique_ptr<rpc::Channel> other_client_of(NodeId to) {
+    protocol::SessionConfig session = client_session();
+    session.client_id = {9, 0};
+    return connect(60, to, session);
+  }
   /// A put as the client library would send it; `ended` gets its end.
   void put(rpc::Channel& channel, const std::string& key, Ended* ended, Duration timeout = 5s) {
     put(channel, key, SharedBytes("value of " + key), ended, timeout);
