@@ -15,10 +15,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import PATIENCE_S, bench_together, cluster, command_line, compare, sum_up  # noqa: E402
 
 KEYS = 10_000  # of a load without `keys`; none of them is there at first
-# `beside`: what is told is not theirs, but what one more client gets meanwhile with the same kind of
-# load, values of 100 B and so many under way.
+NEIGHBOUR = ["--prefix", "beside/", "--keys", 1000, "--value-bytes", 100]
+# `beside`: what is told is not theirs, but what one more client gets meanwhile: its load, and how
+# many it has under way.
 Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys beside",
-                              defaults=[0, 0])
+                              defaults=[0, None])
 LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 32, 500),
          Load("get", 100, 8, 2000, keys=10_000), Load("put", 10_000, 8, 500),
          Load("put", 1_000_000, 1, 16), Load("put", 1_000_000, 1, 200),
@@ -28,25 +29,27 @@ LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 3
          Load("ycsb-f", 16_000, 1, 50, keys=10_000), Load("ycsb-f", 1_000_000, 1, 4, keys=200),
          Load("ycsb-f", 100, 1, 50, keys=10_000), Load("ycsb-f", 100, 1, 16, keys=10),
          Load("ycsb-a", 100, 1, 50, keys=10_000), Load("ycsb-a", 100, 1, 50, keys=1),
-         Load("put", 200_000, 8, 200), Load("put", 200_000, 8, 200, beside=16),
-         Load("ycsb-e", 100, 4, 500, keys=10_000), Load("ycsb-e", 100, 4, 500, keys=10_000, beside=4)]
+         Load("put", 200_000, 8, 200), Load("ycsb-e", 100, 4, 500, keys=10_000),
+         Load("ycsb-e", 100, 4, 500, keys=10_000, beside=("ycsb-e", 4))]
+LOADS += [Load("put", value_bytes, 8, outstanding, beside=(name, 16)) for name in ("get", "put")
+          for value_bytes, outstanding in ((200_000, 200), (16_000, 500), (100, 2000))]
 
 
 def measure(greyctl, load):
     """Operations a second that succeeded, and the errors of the others."""
     with tempfile.TemporaryDirectory() as directory, cluster(greyctl, directory, []) as reach:
         keys = ["--value-bytes", load.value_bytes, "--keys", load.keys or KEYS]
-        if load.keys:
-            subprocess.run([greyctl, *reach, "bench", *map(str, keys), "--workload", "get",
+        for loaded in [keys] * bool(load.keys) + [NEIGHBOUR] * bool(load.beside):
+            subprocess.run([greyctl, *reach, "bench", *map(str, loaded), "--workload", "get",
                             "--warm-up", "0", "--duration", "1s"],
                            stdout=subprocess.DEVNULL, timeout=PATIENCE_S, check=True)
         workload = "put" if load.name == "overwrite" else load.name
-        clients = [[*keys, "--outstanding", load.outstanding]] * load.clients
-        if load.beside:
-            clients.append(["--value-bytes", 100, *keys[2:], "--outstanding", load.beside])
+        clients = [(keys, workload, load.outstanding)] * load.clients
+        clients += [(NEIGHBOUR, *load.beside)] if load.beside else []
         reports = bench_together(greyctl, reach, [
-            [*client, "--skip-load", "--workload", workload, "--duration", "5s", "--seed", seed]
-            for seed, client in enumerate(clients, 1)])
+            [*flags, "--skip-load", "--workload", name, "--outstanding", outstanding,
+             "--duration", "5s", "--seed", seed]
+            for seed, (flags, name, outstanding) in enumerate(clients, 1)])
         return sum_up(reports[-1:] if load.beside else reports)
 
 
@@ -55,7 +58,7 @@ def main():
     print("| load | keys | clients x under way |" + " a second | failed |" * len(builds))
     print("|---|---:|---|" + "---:|---:|" * len(builds))
     for load in loads:
-        beside = f"{load.beside} of 100 B beside " if load.beside else ""
+        beside = "{1} x {0} beside ".format(*load.beside) if load.beside else ""
         print(f"| {load.name} of {load.value_bytes:,} B | {load.keys or KEYS:,} | "
               f"{beside}{load.clients} x {load.outstanding} |",
               compare(measure, builds, round_count, load), "|", flush=True)

@@ -32,9 +32,10 @@ Verdict Admission::on_arrival(WorkKind kind, MonotonicTime deadline, const Queue
   // a replica does not answer, and another coordinator's second try must not be turned away for it.
   if (start) return Verdict::start;
   limit_.on_reached();
+  if (queue.of_this_flow == 0 && is_below_share(queue, parked)) return Verdict::start;
   const std::size_t fair_share = queue.units / std::max<std::size_t>(queue.flows, 1);
   if (is_full(queue) && queue.of_this_flow >= fair_share) return refuse(Verdict::refuse_full);
-  const Duration wait = expected_wait(queue);
+  const Duration wait = expected_wait(kind, queue);
   if (wait > wait_max(now)) return refuse(Verdict::refuse_delay);
   if (left < wait + quickest_of_kind) return refuse(Verdict::refuse_deadline);
   return Verdict::wait;
@@ -54,13 +55,26 @@ Verdict Admission::on_turn(WorkKind kind, MonotonicTime arrived, MonotonicTime w
   return Verdict::start;
 }
 
-// As many units as are in service go in about the delay that they take.
-Duration Admission::expected_wait(const QueueView& queue) const noexcept {
+// Others may have more than their shares for as long as their units take; so the limit is exceeded.
+// Flows that come one after the other could do that again and again.
+bool Admission::is_below_share(const QueueView& queue, std::size_t parked) const noexcept {
+  const std::size_t most = std::min(2 * limit_.limit(), options_.limit.max) + parked;
+  return queue.served_of_this_flow < share(queue) &&
+         in_service_ < std::min(most, options_.in_service_max);
+}
+
+// As many units as are in service go in about the delay that they take. So do those of the flow's
+// own share, which may be of a quicker kind.
+Duration Admission::expected_wait(WorkKind kind, const QueueView& queue) const noexcept {
   const std::size_t flows = queue.flows + (queue.of_this_flow == 0 ? 1 : 0);
   const std::size_t ahead = std::min(queue.units, (queue.of_this_flow + 1) * flows - 1);
   const Duration guess = std::min(options_.limit.target / 2, turn_guess_max);
   const Duration turn = std::max(limit_.standing_delay(), guess);
-  return turn * static_cast<std::int64_t>(ahead) / limit_.limit();
+  const Duration in_turn = turn * static_cast<std::int64_t>(ahead) / limit_.limit();
+  const Duration of_kind = limit_.standing_delay(kind);
+  const auto places = static_cast<std::int64_t>(share(queue));
+  if (turn == guess || of_kind == Duration{} || places == 0) return in_turn;
+  return std::min(in_turn, of_kind * static_cast<std::int64_t>(queue.of_this_flow + 1) / places);
 }
 
 void Admission::finished(WorkKind kind, Duration delay, bool succeeded, MonotonicTime now) {

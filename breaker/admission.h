@@ -3,6 +3,9 @@
 // nobody's answer is wanted any more.
 //
 //   - What is in service is bounded by a ConcurrencyLimit; the rest waits in its owner's queue.
+//   - The limit is shared equally between the flows that are there. One that has less than its
+//   share
+//     in service does not wait for others to end, while no more than twice the limit is in service.
 //   - A queue that was empty a moment ago is a burst, and who comes with it may wait long. One that
 //     has not been empty for a while stands: who comes then may wait no longer than the target, and
 //     what would is refused as it comes (after the controlled delay of B. Maurer, "Fail at Scale",
@@ -57,12 +60,15 @@ struct AdmissionCounters {
   std::uint64_t refused() const noexcept { return refused_full + refused_delay + refused_deadline; }
 };
 
-/// What waits, as its owner sees it.
+/// What waits, as its owner sees it for one flow.
 struct QueueView {
   std::size_t units = 0;
   std::uint64_t bytes = 0;
   std::size_t flows = 0;         // that have something in it
   std::size_t of_this_flow = 0;  // units
+  /// Flows that have something in it or in service, and this one. 0: there are no shares.
+  std::size_t sharers = 0;
+  std::size_t served_of_this_flow = 0;  // units in service
 };
 
 class Admission {
@@ -79,6 +85,8 @@ class Admission {
   bool has_room(std::size_t parked) const noexcept {
     return in_service_ < limit_.limit() + parked && in_service_ < options_.in_service_max;
   }
+  /// Whether the flow's next unit may begin, whoever else waits and though there is no room.
+  bool is_below_share(const QueueView& queue, std::size_t parked) const noexcept;
   /// How long a unit may wait that comes now and is told to.
   MonotonicTime may_wait_until(WorkKind kind, MonotonicTime now) const noexcept {
     return kind == WorkKind::settle ? never : now + wait_max(now);
@@ -122,7 +130,10 @@ class Admission {
   }
   /// The least that a unit of the kind took lately; 0 if none was seen.
   Duration quickest(WorkKind kind, MonotonicTime now) const noexcept;
-  Duration expected_wait(const QueueView& queue) const noexcept;
+  std::size_t share(const QueueView& queue) const noexcept {
+    return queue.sharers == 0 ? 0 : limit_.limit() / queue.sharers;
+  }
+  Duration expected_wait(WorkKind kind, const QueueView& queue) const noexcept;
   bool is_full(const QueueView& queue) const noexcept {
     return queue.units >= options_.queue_max || queue.bytes >= options_.queue_bytes_max;
   }

@@ -22,9 +22,11 @@ void ConcurrencyLimit::on_success(WorkKind kind, Duration delay, MonotonicTime n
 void ConcurrencyLimit::judge(MonotonicTime now) {
   window_ends_ = now + options_.window;
   Duration standing{-1};
-  for (Seen& seen : seen_) {
+  for (std::size_t kind = 0; kind < work_kind_count; ++kind) {
+    Seen& seen = seen_[kind];
     if (seen.samples < options_.samples_min) continue;  // they count towards the next window
     standing = std::max(standing, seen.least);
+    standing_of_[kind] = seen.least;
     seen = {};
   }
   if (standing < Duration{}) return;

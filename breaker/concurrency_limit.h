@@ -52,6 +52,10 @@ class ConcurrencyLimit {
   void on_success(WorkKind kind, Duration delay, MonotonicTime now);
   /// The standing delay found last: the least of the slowest kind; 0 before anything was judged.
   Duration standing_delay() const noexcept { return standing_; }
+  /// That of one kind, when there was last enough of it; 0 before.
+  Duration standing_delay(WorkKind kind) const noexcept {
+    return standing_of_[static_cast<std::size_t>(kind)];
+  }
   /// Always-on check of what must hold between any two calls.
   void check_invariants() const noexcept;
 
@@ -69,6 +73,7 @@ class ConcurrencyLimit {
   std::array<Seen, work_kind_count> seen_;
   MonotonicTime window_ends_{};
   Duration standing_{};
+  std::array<Duration, work_kind_count> standing_of_{};
 };
 
 }  // namespace grey::breaker

@@ -40,6 +40,14 @@ void FairQueue::erase(FlowId flow, std::uint64_t number) noexcept {
   reschedule(place, place->second.turn.second);
 }
 
+std::optional<std::uint64_t> FairQueue::take_oldest_of(FlowId flow) noexcept {
+  const auto place = flows_.find(flow);
+  if (place == flows_.end()) return std::nullopt;
+  const std::uint64_t number = place->second.costs.begin()->first;
+  erase(flow, number);
+  return number;
+}
+
 std::optional<std::uint64_t> FairQueue::take_from_one_longer_than(FlowId flow) noexcept {
   const auto longest = std::ranges::max_element(
       flows_, {}, [](const Flows::value_type& each) { return each.second.costs.size(); });
@@ -65,7 +73,7 @@ void FairQueue::reschedule(Flows::iterator flow, std::uint64_t ticket) noexcept 
 bool FairQueue::is_behind(FlowId flow, std::uint64_t number) const noexcept {
   if (flows_.size() != 1) return empty();
   const auto& [only, of] = *flows_.begin();
-  return only == flow && number <= of.costs.begin()->first;
+  return only == flow && number < of.costs.begin()->first;
 }
 
 bool FairQueue::contains(FlowId flow, std::uint64_t number) const noexcept {

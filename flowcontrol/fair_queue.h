@@ -29,6 +29,8 @@ class FairQueue {
   std::optional<std::uint64_t> pop();
   /// The piece waits no more, if it did. That costs its flow nothing.
   void erase(FlowId flow, std::uint64_t number) noexcept;
+  /// Takes the oldest piece of the flow out of turn. That costs it nothing either.
+  std::optional<std::uint64_t> take_oldest_of(FlowId flow) noexcept;
   /// Takes the newest piece of the flow with most of them, if that has more than `flow` has.
   std::optional<std::uint64_t> take_from_one_longer_than(FlowId flow) noexcept;
 

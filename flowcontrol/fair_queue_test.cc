@@ -143,7 +143,7 @@ TEST(FairQueue, RandomCallsKeepEveryPromise) {
         model.of(longest).erase(*victim);
         if (model.of(longest).empty()) model.forget_leads(longest);
       } else if (!costs.empty()) {
-        queue.erase(flow, costs.extract(costs.begin()).key());
+        ASSERT_EQ(queue.take_oldest_of(flow), costs.extract(costs.begin()).key());
         model.forget_leads(flow);
       }
       queue.check_invariants();

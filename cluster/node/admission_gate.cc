@@ -11,6 +11,7 @@
 namespace grey::cluster {
 
 using breaker::WorkKind;
+using flowcontrol::FlowId;
 
 namespace {
 
@@ -37,20 +38,27 @@ bool is_success(ErrorCode code) {
          code == ErrorCode::precondition_failed || code == ErrorCode::not_all_replicas;
 }
 
-// All that has to be known of an operation in service is in its responder's cookie: its kind, and
-// above that when it began. That wraps around, and its age is right for a century all the same.
-constexpr std::uint64_t kinds = breaker::work_kind_count;
-static_assert(std::has_single_bit(kinds));
+// All that has to be known of an operation in service is in its responder's cookie: its flow, whose
+// lowest bits are its kind, and above that when it began. That wraps around, and its age is right
+// for fifty days all the same.
+constexpr FlowId kinds = breaker::work_kind_count;
+constexpr FlowId flows = flowcontrol::FlowCounts::flows_max;
+static_assert(std::has_single_bit(flows) && flows % kinds == 0);
 
-std::uint64_t cookie_of(WorkKind kind, MonotonicTime started) {
-  return static_cast<std::uint64_t>(started.time_since_epoch().count()) * kinds +
-         std::to_underlying(kind);
+FlowId flow_for(WorkKind kind, const rpc::IncomingRequest& request) {
+  return (flow_of(request) * kinds + std::to_underlying(kind)) % flows;
 }
 
-WorkKind kind_of(std::uint64_t cookie) { return static_cast<WorkKind>(cookie % kinds); }
+std::uint64_t cookie_of(FlowId flow, MonotonicTime started) {
+  return static_cast<std::uint64_t>(started.time_since_epoch().count()) * flows + flow;
+}
+
+FlowId flow_in(std::uint64_t cookie) { return static_cast<FlowId>(cookie % flows); }
+
+WorkKind kind_of(FlowId flow) { return static_cast<WorkKind>(flow % kinds); }
 
 Duration age_of(std::uint64_t cookie, MonotonicTime now) {
-  return Duration((cookie_of(kind_of(cookie), now) - cookie) / kinds);
+  return Duration((cookie_of(flow_in(cookie), now) - cookie) / flows);
 }
 
 }  // namespace
@@ -85,16 +93,16 @@ void AdmissionGate::on_request(WorkKind kind, const rpc::IncomingRequest& reques
                                rpc::Responder responder) {
   if (executor_ == nullptr) return;
   const MonotonicTime now = executor_->now();
-  breaker::QueueView view;
-  if (!queue_.empty()) {
-    view = {queue_.size(), queued_bytes_, queue_.flows(), queue_.waiting(flow_of(request))};
-  }
+  const FlowId flow = flow_for(kind, request);
+  const std::size_t parked_now = parked();
+  const bool is_free = queue_.empty() && admission_.has_room(parked_now);
+  const breaker::QueueView view = is_free ? breaker::QueueView() : view_for(flow);
   switch (const breaker::Verdict verdict =
-              admission_.on_arrival(kind, request.deadline, view, parked(), now)) {
+              admission_.on_arrival(kind, request.deadline, view, parked_now, now)) {
     case breaker::Verdict::start:
-      return start(kind, request, std::move(responder));
+      return start(flow, request, std::move(responder));
     case breaker::Verdict::wait:
-      return keep_waiting(kind, request, std::move(responder));
+      return keep_waiting(flow, request, std::move(responder));
     default:
       return refuse(verdict, responder);
   }
@@ -106,18 +114,33 @@ std::size_t AdmissionGate::parked() {
   return admission_.has_room(at_least) ? at_least : parked_(true);
 }
 
-void AdmissionGate::start(WorkKind kind, const rpc::IncomingRequest& request,
+breaker::QueueView AdmissionGate::view_for(FlowId flow) const noexcept {
+  const std::size_t waiting = queue_.waiting(flow);
+  return {.units = queue_.size(),
+          .bytes = queued_bytes_,
+          .flows = queue_.flows(),
+          .of_this_flow = waiting,
+          .sharers = present_.flows() + (present_.of(flow) == 0 ? 1 : 0),
+          .served_of_this_flow = present_.of(flow) - waiting};
+}
+
+void AdmissionGate::start(FlowId flow, const rpc::IncomingRequest& request,
                           rpc::Responder responder) {
   admission_.started();
-  responder.observe(shared_from_this(), cookie_of(kind, executor_->now()));
+  present_.add(flow);
+  responder.observe(shared_from_this(), cookie_of(flow, executor_->now()));
   handler_(request, std::move(responder));
 }
 
 void AdmissionGate::on_answered(std::uint64_t cookie, ErrorCode code) {
   if (executor_ == nullptr) return;
   const MonotonicTime now = executor_->now();
-  admission_.finished(kind_of(cookie), age_of(cookie, now), is_success(code), now);
-  if (!queue_.empty()) post_pump();
+  const FlowId flow = flow_in(cookie);
+  admission_.finished(kind_of(flow), age_of(cookie, now), is_success(code), now);
+  present_.remove(flow);
+  if (queue_.empty()) return;
+  if (queue_.waiting(flow) > 0) freed_.push_back(flow);
+  post_pump();
 }
 
 void AdmissionGate::refuse(breaker::Verdict verdict, rpc::Responder& responder) {
@@ -133,16 +156,16 @@ void AdmissionGate::refuse(breaker::Verdict verdict, rpc::Responder& responder) 
 
 // ---- what waits -------------------------------------------------------------------------------
 
-void AdmissionGate::keep_waiting(WorkKind kind, const rpc::IncomingRequest& request,
+void AdmissionGate::keep_waiting(FlowId flow, const rpc::IncomingRequest& request,
                                  rpc::Responder responder) {
   const MonotonicTime now = executor_->now();
-  const flowcontrol::FlowId flow = flow_of(request);
   OwnedRequest owned(request);
   queued_bytes_ += owned.size_bytes();
+  present_.add(flow);
   queue_.push(flow, next_number_);
   waiting_.emplace_hint(waiting_.end(), next_number_++,
-                        Waiting{kind, flow, std::move(owned), std::move(responder), now,
-                                admission_.may_wait_until(kind, now)});
+                        Waiting{flow, std::move(owned), std::move(responder), now,
+                                admission_.may_wait_until(kind_of(flow), now)});
   while (admission_.must_displace(queue_.size(), queued_bytes_)) {
     const std::optional<std::uint64_t> victim = queue_.take_from_one_longer_than(flow);
     if (!victim) break;
@@ -157,19 +180,30 @@ void AdmissionGate::keep_waiting(WorkKind kind, const rpc::IncomingRequest& requ
 AdmissionGate::Waiting AdmissionGate::take(std::uint64_t number) {
   Waiting taken = std::move(waiting_.extract(number).mapped());
   queued_bytes_ -= taken.request.size_bytes();
+  present_.remove(taken.flow);
   return taken;
 }
 
 void AdmissionGate::take_turn(Waiting waiting) {
   const breaker::Verdict verdict = admission_.on_turn(
-      waiting.kind, waiting.arrived, waiting.wait_until, waiting.request.deadline(),
+      kind_of(waiting.flow), waiting.arrived, waiting.wait_until, waiting.request.deadline(),
       waiting.responder.is_cancelled(), executor_->now());
   if (verdict != breaker::Verdict::start) return refuse(verdict, waiting.responder);
-  start(waiting.kind, waiting.request.view(), std::move(waiting.responder));
+  start(waiting.flow, waiting.request.view(), std::move(waiting.responder));
 }
 
 void AdmissionGate::pump() {
   pump_posted_ = false;
+  // A flow keeps the places of its share, however quickly it is through with them.
+  while (!freed_.empty()) {
+    const FlowId flow = freed_.back();
+    freed_.pop_back();
+    while (queue_.waiting(flow) > 0) {
+      const std::size_t parked_now = parked();
+      if (!admission_.is_below_share(view_for(flow), parked_now)) break;
+      take_turn(take(*queue_.take_oldest_of(flow)));
+    }
+  }
   while (executor_ != nullptr && !queue_.empty() && admission_.has_room(parked())) {
     take_turn(take(*queue_.pop()));
   }
@@ -208,6 +242,9 @@ void AdmissionGate::check_invariants() const {
   admission_.check_invariants();
   queue_.check_invariants();
   GREY_CHECK(queue_.size() == waiting_.size());
+  std::size_t present = 0;
+  for (FlowId flow = 0; flow < flows; ++flow) present += present_.of(flow);
+  GREY_CHECK(executor_ == nullptr || present == in_service() + waiting());
   GREY_CHECK(!queue_.empty() || queued_bytes_ == 0);
   GREY_CHECK(queue_.empty() || sweep_timer_ != 0);
 }

@@ -1,6 +1,7 @@
 // The gate that clients' operations pass: lets in what the node can carry, keeps the rest waiting
 // for a moment, fairly between clients, and answers OVERLOADED to what it cannot carry, early and
 // with a time to come back (breaker/admission.h decides, flowcontrol/fair_queue.h keeps the order).
+// Each kind of a client's work is a flow, with an equal share of what is let in (ADR 0059).
 // What was let in and what other nodes ask is never touched: it is the work that is paid for.
 //
 // An operation is in service from its start until its responder has answered. Everything that comes
@@ -12,10 +13,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "breaker/admission.h"
 #include "cluster/node/owned_request.h"
 #include "flowcontrol/fair_queue.h"
+#include "flowcontrol/flow_counts.h"
 #include "rpc/request_handler.h"
 #include "transport/executor.h"
 
@@ -49,7 +52,6 @@ class AdmissionGate final : public rpc::AnswerObserver,
 
  private:
   struct Waiting {
-    breaker::WorkKind kind;
     flowcontrol::FlowId flow;
     OwnedRequest request;
     rpc::Responder responder;
@@ -60,9 +62,11 @@ class AdmissionGate final : public rpc::AnswerObserver,
                 Random random, Handler handler, Parked parked);
   void on_answered(std::uint64_t cookie, ErrorCode code) override;
   std::size_t parked();
-  void start(breaker::WorkKind kind, const rpc::IncomingRequest& request, rpc::Responder responder);
+  breaker::QueueView view_for(flowcontrol::FlowId flow) const noexcept;
+  void start(flowcontrol::FlowId flow, const rpc::IncomingRequest& request,
+             rpc::Responder responder);
   void refuse(breaker::Verdict verdict, rpc::Responder& responder);
-  void keep_waiting(breaker::WorkKind kind, const rpc::IncomingRequest& request,
+  void keep_waiting(flowcontrol::FlowId flow, const rpc::IncomingRequest& request,
                     rpc::Responder responder);
   void take_turn(Waiting waiting);
   void pump();
@@ -78,8 +82,10 @@ class AdmissionGate final : public rpc::AnswerObserver,
   std::map<std::uint64_t, Waiting> waiting_;  // by their numbers in it
   std::uint64_t next_number_ = 0;
   std::uint64_t queued_bytes_ = 0;
+  std::vector<flowcontrol::FlowId> freed_;  // that wait, and have had an answer since the last pump
   bool pump_posted_ = false;
   transport::TimerId sweep_timer_ = 0;
+  flowcontrol::FlowCounts present_;  // in service, or waiting
 };
 
 }  // namespace grey::cluster
