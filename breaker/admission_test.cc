@@ -51,11 +51,55 @@ TEST(Admission, WorkThatWaitsForAKeyTakesNoRoom) {
   EXPECT_EQ(admission.on_arrival(WorkKind::write, now + 1s, {}, 11, now), Verdict::start);
 }
 
-TEST(Admission, NobodyOvertakesThoseWhoWait) {
+TEST(Admission, NobodyWithoutAShareOvertakesThoseWhoWait) {
   Admission admission({}, Random(1));
   EXPECT_EQ(admission.on_arrival(WorkKind::write, start_of_time + 1s,
                                  {.units = 1, .bytes = 1, .flows = 1}, 0, start_of_time),
             Verdict::wait);
+}
+
+TEST(Admission, AFlowBelowItsShareBeginsThoughThereIsNoRoom) {
+  Admission admission({.limit = {.initial = 32}}, Random(1));
+  const auto verdict = [&](std::size_t served, std::size_t waiting, std::size_t sharers) {
+    const QueueView queue{.units = 9,
+                          .flows = 3,
+                          .of_this_flow = waiting,
+                          .sharers = sharers,
+                          .served_of_this_flow = served};
+    return admission.on_arrival(WorkKind::read, start_of_time + 1s, queue, 0, start_of_time);
+  };
+  for (int i = 0; i < 32; ++i) admission.started();
+  EXPECT_EQ(verdict(7, 0, 4), Verdict::start);
+  EXPECT_EQ(verdict(8, 0, 4), Verdict::wait);
+  EXPECT_EQ(verdict(0, 1, 4), Verdict::wait) << "its own older one is next";
+  EXPECT_EQ(verdict(0, 0, 33), Verdict::wait) << "there is not a place for each";
+}
+
+TEST(Admission, SharesExceedNeitherTwiceTheLimitNorItsMaximum) {
+  for (const auto& [max, most] : {std::pair(4096u, 64u), std::pair(40u, 40u)}) {
+    Admission admission({.limit = {.initial = 32, .max = max}}, Random(1));
+    for (std::uint32_t i = 0; i < 100 && admission.is_below_share({.sharers = 2}, 0); ++i) {
+      admission.started();
+    }
+    EXPECT_EQ(admission.in_service(), most);
+    EXPECT_TRUE(admission.is_below_share({.sharers = 2}, 1)) << "a parked one takes no room";
+  }
+}
+
+TEST(Admission, AQuickKindIsNotRefusedForWhatASlowOneTakes) {
+  Admission admission({.limit = {.initial = 32}}, Random(1));
+  MonotonicTime now = start_of_time;
+  for (int i = 0; i < 100; ++i, now += 5ms) {
+    for (int started = 0; started < 3; ++started) admission.started();
+    admission.finished(WorkKind::write, 200ms, true, now);
+    admission.finished(WorkKind::read, 1ms, true, now);
+  }
+  const QueueView queue{
+      .units = 30, .flows = 4, .of_this_flow = 10, .sharers = 4, .served_of_this_flow = 8};
+  EXPECT_EQ(admission.on_arrival(WorkKind::read, now + 1s, queue, 0, now), Verdict::wait);
+  EXPECT_EQ(admission.on_arrival(WorkKind::write, now + 1s, queue, 0, now), Verdict::refuse_delay);
+  EXPECT_EQ(admission.on_arrival(WorkKind::listing, now + 1s, queue, 0, now), Verdict::refuse_delay)
+      << "nothing says that it is quick";
 }
 
 TEST(Admission, ABurstMayBeLongAndAQueueThatStandsMayNot) {

@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include <deque>
+
 #include "cluster/node/testing/node_world.h"
 #include "protocol/list_messages.h"
 
@@ -164,6 +166,39 @@ TEST_F(Overload, AFloodOfOneClientDoesNotStarveAnother) {
   ASSERT_TRUE(w.run_until_ended());
   EXPECT_EQ(count(polite, ErrorCode::ok), polite.size());
   EXPECT_GT(count(flood, ErrorCode::overloaded), flood.size() / 2);
+}
+
+// Puts hold the 32 places for a tenth of a second each. The gets' share is eight of them.
+TEST_F(Overload, GetsWaitForNoSlowPutsNotEvenThoseOfTheirOwnClient) {
+  start(4096);
+  const std::array flooding = {client_of(1, 1), client_of(1, 2)};
+  const auto behaved = client_of(1, 3);
+  for (const auto& process : w.processes) {
+    process->disk().options().sync_latency_min = process->disk().options().sync_latency_max = 100ms;
+  }
+  std::deque<Ended> puts, gets;
+  const auto flood_for = [&](Duration time) {
+    for (const MonotonicTime end = w.world.now() + time; w.world.now() < end;
+         w.world.run_for(2ms)) {
+      for (const auto& client : flooding) {
+        const std::string key = "flood" + std::to_string(puts.size());
+        w.put(*client, key, &puts.emplace_back());
+      }
+    }
+    gate().check_invariants();
+  };
+  flood_for(3s);
+  ASSERT_EQ(gate().limit(), 32u);
+  for (const int burst : {1, 8, 8, 8, 40, 40, 1}) {
+    for (rpc::Channel* client : {behaved.get(), flooding[0].get()}) {
+      for (int i = 0; i < burst; ++i) w.get(*client, "warm0", &gets.emplace_back(), 10ms);
+    }
+    flood_for(230ms);
+    EXPECT_LE(gate().in_service(), 32u);
+  }
+  ASSERT_TRUE(w.run_until_ended());
+  EXPECT_EQ(std::ranges::count(gets, ErrorCode::ok, &Ended::code), std::ssize(gets));
+  EXPECT_GT(std::ranges::count(puts, ErrorCode::overloaded, &Ended::code), std::ssize(puts) / 2);
 }
 
 TEST_F(Overload, WhoHasFilledTheQueueMakesRoomForAnother) {
