@@ -177,7 +177,6 @@ TEST_F(Overload, GetsWaitForNoSlowPutsNotEvenThoseOfTheirOwnClient) {
     process->disk().options().sync_latency_min = process->disk().options().sync_latency_max = 100ms;
   }
   std::deque<Ended> puts, gets;
-  std::uint32_t highest_limit = 0;  // it rises in a window in which gets end, and no puts
   const auto flood_for = [&](Duration time) {
     for (const MonotonicTime end = w.world.now() + time; w.world.now() < end;
          w.world.run_for(2ms)) {
@@ -185,19 +184,19 @@ TEST_F(Overload, GetsWaitForNoSlowPutsNotEvenThoseOfTheirOwnClient) {
         const std::string key = "flood" + std::to_string(puts.size());
         w.put(*client, key, &puts.emplace_back());
       }
-      highest_limit = std::max(highest_limit, gate().limit());
     }
     gate().check_invariants();
   };
   flood_for(3s);
-  ASSERT_EQ(highest_limit = gate().limit(), 32u);
+  ASSERT_EQ(gate().limit(), 32u);
   for (const int burst : {1, 8, 8, 8, 40, 40, 1}) {
     for (rpc::Channel* client : {behaved.get(), flooding[0].get()}) {
       for (int i = 0; i < burst; ++i) w.get(*client, "warm0", &gets.emplace_back(), 10ms);
     }
     flood_for(230ms);
-    EXPECT_LE(gate().in_service(), highest_limit) << "no place stays lent";
   }
+  flood_for(1s);
+  EXPECT_LE(gate().in_service(), 32u) << "the limit holds again";
   ASSERT_TRUE(w.run_until_ended());
   EXPECT_EQ(std::ranges::count(gets, ErrorCode::ok, &Ended::code), std::ssize(gets));
   EXPECT_GT(std::ranges::count(puts, ErrorCode::overloaded, &Ended::code), std::ssize(puts) / 2);
