@@ -64,7 +64,7 @@ bool Admission::is_below_share(const QueueView& queue, std::size_t parked) const
 }
 
 // As many units as are in service go in about the delay that they take. So do those of the flow's
-// own share, which may be of a quicker kind.
+// own share, which may be of a quicker kind; but delays below the guess were not seen under load.
 Duration Admission::expected_wait(WorkKind kind, const QueueView& queue) const noexcept {
   const std::size_t flows = queue.flows + (queue.of_this_flow == 0 ? 1 : 0);
   const std::size_t ahead = std::min(queue.units, (queue.of_this_flow + 1) * flows - 1);

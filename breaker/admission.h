@@ -3,9 +3,8 @@
 // nobody's answer is wanted any more.
 //
 //   - What is in service is bounded by a ConcurrencyLimit; the rest waits in its owner's queue.
-//   - The limit is shared equally between the flows that are there. One that has less than its
-//   share
-//     in service does not wait for others to end, while no more than twice the limit is in service.
+//   - The limit is shared equally between the flows that are there. One that is below its share
+//     does not wait for others to end, while no more than twice the limit is in service.
 //   - A queue that was empty a moment ago is a burst, and who comes with it may wait long. One that
 //     has not been empty for a while stands: who comes then may wait no longer than the target, and
 //     what would is refused as it comes (after the controlled delay of B. Maurer, "Fail at Scale",
