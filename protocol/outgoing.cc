@@ -24,8 +24,16 @@ void SendQueue::push(const Outgoing& message) {
 }
 
 void SendQueue::pop() noexcept {
-  bytes_ -= front().size();
-  (urgent_.empty() ? normal_ : urgent_).pop_front();
+  const bool is_urgent = is_urgent_next();
+  const std::size_t size = front().size();
+  bytes_ -= size;
+  passed_bytes_ = is_urgent && !normal_.empty() ? passed_bytes_ + size : 0;
+  (is_urgent ? urgent_ : normal_).pop_front();
+}
+
+bool SendQueue::is_urgent_next() const noexcept {
+  if (urgent_.empty()) return false;
+  return normal_.empty() || passed_bytes_ < std::max(normal_.front().size(), passing_bytes_min);
 }
 
 bool SendQueue::remove_request(std::uint64_t request_id) {
@@ -45,6 +53,7 @@ void SendQueue::clear() noexcept {
   urgent_.clear();
   normal_.clear();
   bytes_ = 0;
+  passed_bytes_ = 0;
 }
 
 EnvelopePieces OutStream::slice(std::size_t size) const noexcept {

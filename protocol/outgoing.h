@@ -56,29 +56,33 @@ struct StoredMessage {
 /// there is none.
 std::uint32_t remaining_ms(MonotonicTime deadline, MonotonicTime now) noexcept;
 
-/// What waits for credit: first come, first served, with the Priority flag before without.
+/// What waits for credit: first come, first served, with the Priority flag before without. But the
+/// first of those without is passed by about as many bytes as it has itself, and then waited for:
+/// however many have the flag, the others keep half of the credit if they are not small.
 class SendQueue {
  public:
+  /// By so much a small message may be passed.
+  static constexpr std::size_t passing_bytes_min = 4096;
+
   bool empty() const noexcept { return bytes_ == 0; }  // no envelope is
-  /// True if a message of this urgency would not be the next to leave.
-  bool is_behind(bool priority) const noexcept {
-    return !empty() && (!priority || !urgent_.empty());
-  }
   std::size_t messages() const noexcept { return urgent_.size() + normal_.size(); }
   std::uint64_t bytes() const noexcept { return bytes_; }
   void push(const Outgoing& message);
-  StoredMessage& front() noexcept { return urgent_.empty() ? normal_.front() : urgent_.front(); }
+  StoredMessage& front() noexcept { return is_urgent_next() ? urgent_.front() : normal_.front(); }
   const StoredMessage& front() const noexcept {
-    return urgent_.empty() ? normal_.front() : urgent_.front();
+    return is_urgent_next() ? urgent_.front() : normal_.front();
   }
   void pop() noexcept;
   bool remove_request(std::uint64_t request_id);
   void clear() noexcept;
 
  private:
+  bool is_urgent_next() const noexcept;
+
   std::deque<StoredMessage> urgent_;
   std::deque<StoredMessage> normal_;
   std::uint64_t bytes_ = 0;
+  std::uint64_t passed_bytes_ = 0;  // that have left ahead of a normal one since the last of these
 };
 
 /// A message that leaves as chunks.

@@ -9,7 +9,7 @@
 // Promises: a message is delivered only if its whole frame passed every check, in the order sent;
 // anything else ends the session with one named error. Memory is taken for bytes that have arrived,
 // never for sizes that were claimed. Message ids and nonces are given when a frame is serialised:
-// the Priority flag lets a message pass those still queued, and nothing passes anything later. When
+// the Priority flag lets a message pass some still queued, and nothing passes anything later. When
 // credit permits, sending serialises at once into the output: no queue, no copy of a large value,
 // no allocation in the steady state.
 //

@@ -133,8 +133,8 @@ class Session::Core {
   // session_send.cc
   [[gnu::cold, gnu::noinline]] Error why_not_ready() const;
   std::size_t single_frame_max(bool needs_credit) const noexcept;
-  bool may_send_now(std::size_t bytes, bool priority) const noexcept {
-    return !queue_.is_behind(priority) && send_window_.can_send(bytes);
+  bool may_send_now(std::size_t bytes) const noexcept {
+    return queue_.empty() && send_window_.can_send(bytes);
   }
   bool may_answer_with(ReplyTo to, std::size_t bytes) const noexcept {
     return bytes <= reply_bytes_allowed(to.reply_bytes_max) &&

@@ -6,6 +6,7 @@
 #include "base/random.h"
 #include "protocol/frame_writer.h"
 #include "protocol/msgpack_writer.h"
+#include "protocol/outgoing.h"
 #include "protocol/testing/session_pair.h"
 
 namespace grey::protocol {
@@ -72,6 +73,36 @@ TEST(Credit, PriorityPassesWhatIsQueuedAndNothingElse) {
     release_all(pair.acceptor, pair.at);
   }
   EXPECT_EQ(methods, (std::vector<std::uint32_t>{1, 2, 5, 6, 3, 4}));
+}
+
+// Those with the flag take every byte that comes back, and would for ever.
+TEST(Credit, WhoWaitsIsPassedByNoMoreThanItsOwnSize) {
+  for (const std::size_t size : {100, 20'000}) {
+    SessionPair pair = with_window(64 << 10, 1024);
+    pair.handshake();
+    const auto send = [&](std::size_t bytes, bool priority) {
+      ASSERT_TRUE(pair.initiator.session.send_oneway({.method = priority, .priority = priority},
+                                                     {.head = body_of(bytes)}, pair.at));
+    };
+    while (pair.initiator.session.stats().queued_messages == 0) send(1000, true);
+    pair.run();
+    const std::size_t before = pair.acceptor.events.oneways.size();
+    for (int i = 0; i < 3; ++i) send(size, false);
+    for (int i = 0; i < 200; ++i) send(1000, true);
+    std::vector<std::size_t> passed_by = {0};
+    for (std::size_t i = 0; passed_by.size() <= 3; ++i) {
+      const auto oneway = pair.acceptor.events.oneways.at(i);
+      if (i >= before && oneway.method == 1) ++passed_by.back();
+      if (oneway.method == 0) passed_by.push_back(0);
+      pair.acceptor.session.release(oneway.token, pair.at);
+      pair.run();
+    }
+    const std::size_t expected = std::max(size, SendQueue::passing_bytes_min) / 1000;
+    for (std::size_t i = 0; i < 3; ++i) {
+      EXPECT_GE(passed_by[i], expected) << size;
+      EXPECT_LE(passed_by[i], expected + 1) << size;
+    }
+  }
 }
 
 TEST(Credit, GrantsAreDueAtHalfOfTheMessages) {

@@ -82,7 +82,7 @@ Status Session::Core::submit(const Outgoing& message, Instant at) {
                                                 " bytes, this has " + std::to_string(size));
   }
   if (message.needs_credit()) {
-    if (!may_send_now(size, message.is_priority())) return enqueue(message);
+    if (!may_send_now(size)) return enqueue(message);
     send_window_.consume(size);
   }
   write(at, message.pieces, message.flags);
@@ -112,7 +112,7 @@ Result<std::uint64_t> Session::Core::send_request(const RequestOptions& options,
   OutstandingRequest& request = requests_.insert(options.context, options.reply_bytes_max);
   const RequestView head = head_of(request.id, options, at.now);
   const std::size_t size = head_bytes(head) + body.size();
-  if (size > in_place_bytes_max_ || !may_send_now(size, options.priority)) {
+  if (size > in_place_bytes_max_ || !may_send_now(size)) {
     return submit_request(request.id, options, body, at);
   }
   send_window_.consume(size);

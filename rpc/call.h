@@ -37,7 +37,7 @@ struct CallOptions {
   ByteView tenant{};
   protocol::TraceContext trace{};  // none if its trace id is zero
   OperationId idempotency{};       // none if zero
-  bool priority = false;           // ahead of what is queued on the same connection
+  bool priority = false;           // ahead of what waits for credit (protocol/outgoing.h)
   /// Channels only: go ahead although the breaker is open, because a majority needs this replica.
   bool bypass_breaker = false;
 };
