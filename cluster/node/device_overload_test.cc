@@ -39,6 +39,7 @@ class DeviceOverload : public ::testing::Test {
       w.get(*neighbour_, "at hand", &at_hand_.emplace_back(), 20ms);
       if (at_hand_.size() % 50 == 0) ask(*neighbour_, std::to_string(++key), &few_.emplace_back());
     }
+    in_time_.assign(cold_.begin(), cold_.end());
     ASSERT_TRUE(w.run_until_ended());
     for (const auto& process : w.processes) process->check_invariants();
   }
@@ -46,7 +47,8 @@ class DeviceOverload : public ::testing::Test {
   void expect_the_peak_and_refusals(ErrorCode done, std::int64_t reads) {
     const std::int64_t peak = 3 * (measured / read_interval) / reads;
     const std::int64_t done_count = std::ranges::count(cold_, done, &Ended::code);
-    EXPECT_GE(done_count, peak * 85 / 100);
+    const auto is_done = [&](const Ended& ended) { return ended.answered && ended.code == done; };
+    EXPECT_GE(std::ranges::count_if(in_time_, is_done), peak * 85 / 100);
     EXPECT_EQ(done_count + std::ranges::count(cold_, ErrorCode::overloaded, &Ended::code),
               std::ssize(cold_));
     EXPECT_EQ(std::ranges::count(at_hand_, ErrorCode::ok, &Ended::code), std::ssize(at_hand_));
@@ -57,6 +59,7 @@ class DeviceOverload : public ::testing::Test {
   std::vector<std::unique_ptr<rpc::Channel>> clients_;
   std::unique_ptr<rpc::Channel> neighbour_;
   std::deque<Ended> cold_, at_hand_, few_;
+  std::vector<Ended> in_time_;  // cold_ when the load ended
 };
 
 TEST_F(DeviceOverload, OfGetsKeepsThePeakAndHoldsUpNoKeyAtHand) {

@@ -483,6 +483,31 @@ TEST(ListService, AnotherClientsListingGetsIntoAFullLineAndIsNextButOne) {
   ASSERT_TRUE(w.run_until_ended());
 }
 
+TEST(ListService, ReadsOfValuesWaitForTheDeviceInTheTurnsOfTheirClient) {
+  ListWorld w(1, {.is_device_bound = true}, {}, 1);
+  ASSERT_TRUE(w.start());
+  auto client = w.client_of(1);
+  const Bytes large(scan_limit::value_bytes_max + 1, 'v');
+  for (const char* key : {"own", "other"}) w.put_value(*client, key, large);
+  w.process(1).kill();  // and with it what was in memory
+  ASSERT_TRUE(w.start());
+  client = w.client_of(1, 51);
+  const auto neighbour = w.other_client_of(1);
+  w.world.run_for(5s);
+  w.process(1).disk().options().read_interval = 2ms;
+
+  for (int i = 0; i < 600; ++i) w.get(*client, ListWorld::key_of("cold", i), nullptr);
+  Listed own, other;
+  w.start_list(*client, {.prefix = "own", .after = {}, .with_values = true}, &own);
+  w.start_list(*neighbour, {.prefix = "other", .after = {}, .with_values = true}, &other);
+  const Coordinator& coordinator = w.process(1).node().store().coordinator();
+  ASSERT_TRUE(w.world.run_until([&] { return !other.keys.empty(); }, 5s));
+  EXPECT_GT(coordinator.waiting_for_room(), 200u) << "it has waited for another's gets";
+  ASSERT_TRUE(w.world.run_until([&] { return !own.keys.empty(); }, 5s));
+  EXPECT_EQ(coordinator.waiting_for_room(), 0u) << "it has passed those of its own client";
+  ASSERT_TRUE(w.run_until_ended());
+}
+
 TEST(ListService, ListingsThatWaitForLongAreOverloaded) {
   ListWorld w;
   ASSERT_TRUE(w.start());
