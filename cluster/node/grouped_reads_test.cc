@@ -67,5 +67,19 @@ TEST_F(GroupedReads, APeerThatHasToWaitForItsDiskAfterAllIsReplacedByTheThird) {
   EXPECT_LT(world_.world.now() - began, GroupAnswers::straggler_patience);
 }
 
+// Its own disk has the write; where both others are slow nobody can stand in.
+TEST_F(GroupedReads, NobodyWaitsWithAKeyThatTheHomeIsStillWriting) {
+  for (const NodeId slow : {2, 3}) {
+    storage::MemoryDiskOptions& disk = world_.process(slow).disk().options();
+    disk.sync_latency_min = disk.sync_latency_max = 40ms;
+  }
+  world_.put(*client_, "key7", nullptr);
+  world_.world.run_for(5ms);
+  for (std::size_t i = 0; i < keys; ++i) world_.get(*client_, "key" + std::to_string(i), nullptr);
+  world_.world.run_for(5ms);
+  EXPECT_EQ(world_.calls_out, 2) << "the put, and the get of its key";
+  ASSERT_TRUE(world_.run_until_ended());
+}
+
 }  // namespace
 }  // namespace grey::cluster

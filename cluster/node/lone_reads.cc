@@ -48,10 +48,10 @@ void LoneReads::answer_all() {
   is_answering_ = false;
 }
 
-// Only plain ones: there is no more to them than what Asked keeps.
+// Only plain ones: there is no more to them than what Asked keeps. Priority was for the way here.
 bool LoneReads::decode(const rpc::IncomingRequest& request, Asked& asked) const {
   protocol::GetRequest get;
-  if (request.trace || request.idempotency || request.priority || request.tenant.empty() ||
+  if (request.trace || request.idempotency || request.tenant.empty() ||
       request.tenant.size() > protocol::limit::tenant_bytes ||
       protocol::decode(request.body, limits_, get) != ErrorCode::ok ||
       get.level != protocol::Level::majority) {

@@ -147,6 +147,8 @@ void PeerLinks::send(NodeId to, const RequestId& id, const ReplicaRequest& reque
   options.deadline = transport_.now() + options_.call_timeout + time_for_value(body.value.size());
   options.reply_bytes_max = reply_bytes_for(request);
   options.bypass_breaker = is_needed(to, request.range);
+  const auto* const read = std::get_if<ReadRequest>(&request.body);
+  options.priority = read != nullptr && read->may_overtake;
   // A fence holds up writes; everything else of repair can wait.
   const bool is_repair = id.for_repair && !id.for_range;
   if (is_repair) note_repair(options, body.size());

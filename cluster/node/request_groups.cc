@@ -123,6 +123,7 @@ void RequestGroups::send(Open& group) {
   options.method = peer_method::group;
   options.reply_bytes_max =
       static_cast<std::uint32_t>((1 + sent.ids.size()) * grouped_answer_bytes_max);
+  options.priority = group.kind == Kind::reads;
   options.bypass_breaker = std::exchange(group.bypass_breaker, false);
   carrier_.send_group(group.to, sent.lane, options, group.messages.body(), *this, cookie);
   group.messages.clear();

@@ -7,8 +7,9 @@
 // milliseconds, or until others leave for that peer. It has one request then, and its disk one
 // write, where it would be dozens. To the register that is a slow network.
 //
-// Reads that are expected to be answered at once have groups of their own, which wait for no disk.
-// Other reads travel alone: none is to wait for another.
+// Reads that are expected to be answered at once have groups of their own, which wait for no disk,
+// nor behind writes that wait for credit (ADR 0060). Other reads travel alone: none is to wait for
+// another.
 //
 // So has repair, on the bulk lane. A receiver takes one request of that lane each time it looks at
 // its sockets, which under load is a few hundred times a second (ADR 0050).

@@ -287,7 +287,8 @@ std::optional<ReplicaReply> Coordinator::send_step(OperationHandle handle, Runni
   return std::nullopt;
 }
 
-// This node's own replica first: what it has at hand, the others most likely have, too.
+// This node's own replica first: what it has at hand, the others most likely have, too. Not so
+// while this node writes the key: their disks may be behind, and their links.
 std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const Running& running,
                                                     const Step& step, std::size_t nearest,
                                                     ReplicaRequest& message) {
@@ -295,8 +296,12 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
   const auto is_asked = [&](std::size_t i) {
     return (!step.nearest_only || i == nearest) && !running.spared.test(i);
   };
+  const bool is_first = step.majority_first || step.nearest_only;
+  const bool is_at_rest = running.operation.has_turn() || turns_.find(running.name()) == nullptr;
   const auto read_at = [&](std::size_t i, bool likely_at_hand) {
-    return ReadRequest{step.asks_for_value(i == nearest), likely_at_hand};
+    return ReadRequest{.want_value = step.asks_for_value(i == nearest),
+                       .may_overtake = is_first && is_at_rest,
+                       .likely_at_hand = likely_at_hand && is_at_rest};
   };
   const auto self = static_cast<std::size_t>(replicas.index_of(options_.self));
   const bool asks_own = self < replicas.count && is_asked(self);
@@ -305,7 +310,7 @@ std::optional<ReplicaReply> Coordinator::send_reads(const RequestId& id, const R
   for (std::size_t i = 0; i < replicas.count; ++i) {
     if (!is_asked(i) || (own && i == self)) continue;
     // One that is not among the first may have yet to get this node's last writes.
-    if (!step.majority_first && !step.nearest_only) environment_.hurry(replicas.nodes[i]);
+    if (!is_first) environment_.hurry(replicas.nodes[i]);
     message.body = read_at(i, own && step.majority_first);
     environment_.send(replicas.nodes[i], id, message);
   }

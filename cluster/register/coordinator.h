@@ -125,7 +125,7 @@ struct CoordinatorOptions {
   std::size_t operations_max = 65'536;
   std::size_t operation_bytes_max = 1u << 30;
   /// Values of writes that have begun and are not chosen; further writes wait, for half of their
-  /// time at most, and then end as overloaded. Large values travel apart and hold up no small ones.
+  /// time at most, and then end as overloaded. Large values travel apart from small ones.
   /// Less at first, and where writes take more than half of `step_timeout`.
   std::size_t small_values_bytes_max = 4u << 20;
   std::size_t large_values_bytes_max = 8u << 20;  // what time_for_value() expects in a step_timeout

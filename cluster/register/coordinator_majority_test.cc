@@ -161,6 +161,28 @@ TEST_F(CoordinatorWrites, ACasReadsWhereTheLastWriteIs) {
   EXPECT_EQ(cluster_.sent_count(), 2u);
 }
 
+TEST_F(CoordinatorWrites, OnlyTheFirstReadsOfAGetMayOvertakeThem) {
+  cluster_.exchange(start(), {1, 3});
+  const OperationHandle get = cluster_.start(home, ScriptedCluster::get());
+  const auto may_overtake = [&](NodeId at) {
+    return std::get<ReadRequest>(cluster_.latest(get, at).request.body).may_overtake;
+  };
+  EXPECT_TRUE(may_overtake(2));
+  cluster_.exchange(get, {1, 2});
+  EXPECT_FALSE(may_overtake(3)) << "who stands in";
+  cluster_.refuse(cluster_.latest(get, 3));
+  cluster_.advance(milliseconds(100));
+  ASSERT_EQ(cluster_.coordinator(home).counters().read_rounds, 2u);
+  EXPECT_FALSE(may_overtake(2)) << "a second round";
+}
+
+TEST_F(CoordinatorWrites, NoReadOvertakesOneOfItsOwnKey) {
+  const OperationHandle put = start();
+  cluster_.exchange(put, {1});
+  const OperationHandle get = cluster_.start(home, ScriptedCluster::get());
+  EXPECT_FALSE(std::get<ReadRequest>(cluster_.latest(get, 2).request.body).may_overtake);
+}
+
 // A record without its bytes would match.
 TEST_F(CoordinatorWrites, WhoStandsInSendsTheBytesThatACasCompares) {
   cluster_.exchange(start(), {2, 3});

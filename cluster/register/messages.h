@@ -14,9 +14,9 @@ namespace grey::cluster {
 /// Report the accepted record of a key (rule 6).
 struct ReadRequest {
   bool want_value = true;  // false: everything but the value's bytes
-  /// The replica is expected to answer without its disk. A guess for whoever carries the message;
-  /// it does not travel.
-  bool likely_at_hand = false;
+  // For whoever carries the message; these do not travel.
+  bool may_overtake = false;    // writes that wait for the link: it is not sent to find them
+  bool likely_at_hand = false;  // the replica is expected to answer without its disk
 };
 /// Promise to accept nothing below `ballot` for this key, and report its record (rule 2).
 struct PrepareRequest {
