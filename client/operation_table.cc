@@ -217,6 +217,9 @@ bool OperationTable::call(Running& running, std::size_t which, NodeId node) {
   options.reply_bytes_max =
       action.attempt == AttemptKind::read ? action.reply_bytes_max : write_reply_bytes;
   options.tenant = config_.tenant;
+  // A write keeps its credit until it is durable: behind a few MiB of them a get would wait for
+  // several syncs (ADR 0060).
+  options.priority = action.attempt == AttemptKind::read;
   if (action.attempt == AttemptKind::submit) options.idempotency = action.submission.operation;
   Running::Call& made = running.calls[which];
   made = {.node = node, .link = link, .id = 0, .out = true};

@@ -107,10 +107,11 @@ class Pacing : public ::testing::Test {
     world_.run_for(time);
     table_->check_invariants();
   }
-  void start(std::size_t count, OperationType type) {
+  void start(std::size_t count, OperationType type, const SharedBytes& value = {}) {
     for (; count > 0; --count) {
-      table_->start(++last_id_, make_request(type, "key", [](const FlowResult&, const Bytes&) {}),
-                    world_.now(), world_.now() + 60s);
+      RequestPtr request = make_request(type, "key", [](const FlowResult&, const Bytes&) {});
+      request->value = value;
+      table_->start(++last_id_, std::move(request), world_.now(), world_.now() + 60s);
     }
     wait(1ms);
   }
@@ -190,6 +191,15 @@ TEST_F(Pacing, ACallThatHangsInTheLastPlaceHoldsTheOthersUpForOneAttempt) {
   EXPECT_EQ(home->held.size() + other->held.size(), 1u);
   wait(200ms);
   EXPECT_EQ(other->held.size(), 4u);
+}
+
+TEST_F(Pacing, AGetPassesWritesThatWaitForCredit) {
+  connect(0);
+  start(6, OperationType::put, SharedBytes(Bytes(200'000, 'v')));
+  wait(100ms);
+  ASSERT_EQ(home->held.size(), 5u);
+  start(1, OperationType::get);
+  EXPECT_EQ(home->held.size(), 6u);
 }
 
 }  // namespace

@@ -8,6 +8,9 @@
 // Routing: the client learns the topology from any seed that answers, keeps one connection to each
 // node, and sends each operation to the key's home, or to another replica while that one is down.
 //
+// Order: operations that are under way together take effect in any order, also those of one client
+// and one key; a get passes writes that wait to be sent. To read a write, wait for its end first.
+//
 // Outcomes: success; an error (not applied); errc::outcome_unknown. A write that got no answer is
 // never repeated blindly: the client asks another replica what became of it. Every operation ends
 // by its timeout. Errors: grey/error.h.
