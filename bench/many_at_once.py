@@ -16,10 +16,10 @@ from dev_cluster import PATIENCE_S, bench_together, cluster, command_line, compa
 
 KEYS = 10_000  # of a load without `keys`; none of them is there at first
 NEIGHBOUR = ["--prefix", "beside/", "--keys", 1000, "--value-bytes", 100]
-# `beside`: what is told is not theirs, but what one more client gets meanwhile: its load, and how
-# many it has under way.
-Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys beside",
-                              defaults=[0, None])
+# `beside`: one more client, whose figures are told first: its load, and how many it has under way.
+# `p99_of`: told is the first client's p99 of that operation, in ms, and then how many all get done.
+Load = collections.namedtuple("Load", "name value_bytes clients outstanding keys beside p99_of",
+                              defaults=[0, None, None])
 LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 32, 500),
          Load("get", 100, 8, 2000, keys=10_000), Load("put", 10_000, 8, 500),
          Load("put", 1_000_000, 1, 16), Load("put", 1_000_000, 1, 200),
@@ -33,6 +33,9 @@ LOADS = [Load("put", 100, 8, 200), Load("put", 100, 8, 2000), Load("put", 100, 3
          Load("ycsb-e", 100, 4, 500, keys=10_000, beside=("ycsb-e", 4))]
 LOADS += [Load("put", value_bytes, 8, outstanding, beside=(name, 16)) for name in ("get", "put")
           for value_bytes, outstanding in ((200_000, 200), (16_000, 500), (100, 2000))]
+LOADS += [Load("ycsb-a", value_bytes, 1, outstanding, keys=keys, p99_of=operation)
+          for value_bytes, outstanding, keys in ((200_000, 50, 1000), (16_000, 500, 10_000))
+          for operation in ("read", "update")]
 
 
 def measure(greyctl, load):
@@ -50,7 +53,10 @@ def measure(greyctl, load):
             [*flags, "--skip-load", "--workload", name, "--outstanding", outstanding,
              "--duration", "5s", "--seed", seed]
             for seed, (flags, name, outstanding) in enumerate(clients, 1)])
-        return sum_up(reports[-1:] if load.beside else reports)
+        if load.p99_of:
+            p99_ms = reports[0]["operations"][load.p99_of]["latency"]["p99_ms"]
+            return (p99_ms, {}, *sum_up(reports))
+        return sum_up(reports, last_apart=bool(load.beside))
 
 
 def main():
@@ -59,7 +65,8 @@ def main():
     print("|---|---:|---|" + "---:|---:|" * len(builds))
     for load in loads:
         beside = "{1} x {0} beside ".format(*load.beside) if load.beside else ""
-        print(f"| {load.name} of {load.value_bytes:,} B | {load.keys or KEYS:,} | "
+        p99 = f", p99 of {load.p99_of}s in ms" if load.p99_of else ""
+        print(f"| {load.name} of {load.value_bytes:,} B{p99} | {load.keys or KEYS:,} | "
               f"{beside}{load.clients} x {load.outstanding} |",
               compare(measure, builds, round_count, load), "|", flush=True)
 

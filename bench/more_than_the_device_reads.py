@@ -19,8 +19,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tools"))
 from dev_cluster import PATIENCE_S, bench_together, cluster, command_line, compare, sum_up  # noqa: E402
 
 READS_PER_SECOND = 500  # of each node: so few that two processors are not the limit
-# Each of the clients has that pace. `beside`: what is told is not theirs, but what one more client
-# gets meanwhile, which is one of the NEIGHBOURS.
+# Each of the clients has that pace. `beside`: one of the NEIGHBOURS, whose figures are told first.
 Load = collections.namedtuple("Load", "workload keys value_bytes pace slow_nodes clients beside",
                               defaults=[3, 1, None])
 # The queues of an overload take seconds to fill, and what they turn away as long to come back.
@@ -63,7 +62,7 @@ def measure(far_device, greyctl, load):
                 for seed, client in enumerate(clients, 2)])
             for flag in flags:
                 flag.unlink(missing_ok=True)
-    return sum_up(reports[-1:] if load.beside else reports)
+    return sum_up(reports, last_apart=bool(load.beside))
 
 
 def main():

@@ -65,17 +65,24 @@ def bench_together(greyctl, reach, flags_of_each):
     return [json.loads(text) for text in printed]
 
 
-def sum_up(reports):
-    """Operations a second that succeeded, and the errors of the others."""
+def sum_up(reports, last_apart=False):
+    """Operations a second that succeeded, and the errors of the others.
+
+    `last_apart`: those of the last report, and then the same of all before it."""
+    if last_apart:
+        return sum_up(reports[-1:]) + sum_up(reports[:-1])
     return (sum(report["operations_per_second"] for report in reports),
             total(report["errors"] for report in reports))
 
 
 def cells(turns):
-    """Two cells of Markdown for the (figure, errors) of a build's turns."""
-    rates, errors = zip(*turns)
-    failed = ", ".join(f"{count:,} {name}" for name, count in total(errors).most_common())
-    return f"{statistics.median(rates):.1f} ({min(rates):.1f} to {max(rates):.1f}) | {failed or 0}"
+    """Two cells of Markdown for a build's turns: (figure, errors), or two such in one tuple."""
+    columns = list(zip(*turns))
+    rates = [f"{statistics.median(each):.1f} ({min(each):.1f} to {max(each):.1f})"
+             for each in columns[::2]]
+    failed = [", ".join(f"{count:,} {name}" for name, count in total(each).most_common()) or "0"
+              for each in columns[1::2]]
+    return " beside ".join(rates) + " | " + " beside ".join(failed)
 
 
 def processor_s(pid):
