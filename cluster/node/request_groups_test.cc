@@ -39,7 +39,8 @@ class RequestGroupsTest : public ::testing::Test, private GroupCarrier {
     request.body = LearnRequest{std::get<AcceptRequest>(request.body).record};
     return request;
   }
-  static ReplicaRequest read(const std::string& key, ReadRequest how = {false, true}) {
+  static ReplicaRequest read(const std::string& key,
+                             ReadRequest how = {.want_value = false, .likely_at_hand = true}) {
     return {1, 5, KeyName::make("t", key, token_of("t", key)), how};
   }
   void add(NodeId to, const ReplicaRequest& request) {
@@ -251,8 +252,10 @@ TEST_F(RequestGroupsTest, TakeOfRepairWhatIsSmallAndHasASmallAnswer) {
 
 TEST_F(RequestGroupsTest, TakeOnlyReadsThatAreLikelyAtHandAndWantNoValue) {
   EXPECT_TRUE(RequestGroups::takes({.operation = 1}, read("a")));
-  EXPECT_FALSE(RequestGroups::takes({.operation = 1}, read("a", {true, true})));
-  EXPECT_FALSE(RequestGroups::takes({.operation = 1}, read("a", {false, false})));
+  for (const ReadRequest how : {ReadRequest{.want_value = true, .likely_at_hand = true},
+                                ReadRequest{.want_value = false, .may_overtake = true}}) {
+    EXPECT_FALSE(RequestGroups::takes({.operation = 1}, read("a", how)));
+  }
 }
 
 TEST_F(RequestGroupsTest, TakeOnlySmallWritesThatAreNotOfARangeOrRepair) {
