@@ -38,6 +38,28 @@ TEST(LoneReads, WhatIsInMemoryNeedsNoPlaceAtTheGate) {
   EXPECT_EQ(node.store().coordinator().in_flight(), 0u);
 }
 
+// As the client library sends them.
+TEST(LoneReads, NorDoThoseWithPriority) {
+  NodeWorld w(1, {}, {}, 1);
+  ASSERT_TRUE(w.start());
+  const auto client = w.client_of(1);
+  w.put(*client, "key", nullptr);
+  ASSERT_TRUE(w.run_until_ended());
+  const breaker::AdmissionCounters& gate = w.process(1).node().admission().counters();
+  const std::uint64_t started = gate.started;
+  Bytes head, answer;
+  protocol::encode_head(protocol::GetRequest{.key = "key"}, head);
+  client->call({.method = protocol::method::get,
+                .deadline = w.world.now() + std::chrono::seconds(5),
+                .tenant = "test",
+                .priority = true},
+               {.head = head, .value = {}},
+               [&](const rpc::Reply& reply) { answer = Bytes(reply.body); });
+  w.world.run_for(std::chrono::seconds(1));
+  EXPECT_TRUE(answer.ends_with("value of key"));
+  EXPECT_EQ(gate.started, started);
+}
+
 TEST(LoneReads, ManyAtOnceAreAnsweredEachWithItsOwn) {
   NodeWorld w(1, {}, {}, 1);
   ASSERT_TRUE(w.start());

@@ -1,6 +1,8 @@
 // Gets while the links between nodes are full of values that wait for slow syncs (ADR 0060).
 #include <gtest/gtest.h>
 
+#include <deque>
+
 #include "cluster/node/testing/node_world.h"
 #include "cluster/ring/token.h"
 
@@ -36,7 +38,8 @@ class ReadsBesideWrites : public ::testing::TestWithParam<std::size_t> {
   void keep_writing() {
     const SharedBytes value(Bytes(GetParam(), 'v'));
     while (static_cast<std::size_t>(w.calls_out) * value.size() < 4'000'000) {
-      w.put(*writers_[w.sequence % writers_.size()], std::to_string(w.sequence), value, nullptr);
+      w.put(*writers_[w.sequence % writers_.size()], std::to_string(w.sequence), value,
+            &puts_.emplace_back());
     }
     w.world.run_for(3ms);
   }
@@ -54,6 +57,10 @@ class ReadsBesideWrites : public ::testing::TestWithParam<std::size_t> {
       slow += w.world.now() - began > sync_time / 10 ? 1 : 0;
     }
     EXPECT_TRUE(w.run_until_ended());
+    // Of the smallest values there are more than the gate lets in.
+    const auto puts = [&](ErrorCode code) { return std::ranges::count(puts_, code, &Ended::code); };
+    EXPECT_EQ(puts(ErrorCode::ok) + puts(ErrorCode::overloaded), std::ssize(puts_));
+    EXPECT_GE(puts(ErrorCode::ok) * static_cast<std::int64_t>(GetParam()), 4'000'000);
     for (const auto& process : w.processes) process->check_invariants();
     return slow;
   }
@@ -63,6 +70,7 @@ class ReadsBesideWrites : public ::testing::TestWithParam<std::size_t> {
 
  private:
   std::vector<std::unique_ptr<rpc::Channel>> writers_;
+  std::deque<Ended> puts_;
 };
 
 TEST_P(ReadsBesideWrites, OfAKeyAtHandWaitForNoSync) {
